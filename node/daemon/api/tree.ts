@@ -1,18 +1,14 @@
 /** Handler of `chain_getTree`. */
 import type { HeaderNode } from '../../chain/consensus/header-chain.ts';
-import { toHex } from '../../platform/util/bytes.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
+import { identifyBlock } from './blocks.ts';
 import { blocksFrom } from './history/branch.ts';
-import { asOf, nameOf, type Queries } from './queries.ts';
+import { asOf, type Queries } from './queries.ts';
 
 export function getTree({ access }: Queries, { depth }: Params<'chain_getTree'>): Result<'chain_getTree'> {
   const { chain } = access.core;
   const row = (node: HeaderNode, mainChain: boolean) => ({
-    height: node.height,
-    hash: node.idHex,
-    parent: toHex(node.signed.header.body.parent),
-    author: nameOf(node.author),
-    timestampMs: node.timestampMs,
+    ...identifyBlock(node),
     mainChain,
     invalid: chain.isInvalid(node.idHex),
   });

@@ -35,3 +35,8 @@ export function jsonOf(value: unknown): JsonValue {
 
   throw new TypeError(`cannot serialise ${typeof value} as JSON`);
 }
+
+type MoneyAsText<T> = T extends bigint ? string : { -readonly [K in keyof T]: MoneyAsText<T[K]> };
+
+/** Like `jsonOf`, but keeps the type of a value that holds amounts and no bytes. */
+export const amountsToJson = <T>(value: T): MoneyAsText<T> => jsonOf(value) as MoneyAsText<T>;

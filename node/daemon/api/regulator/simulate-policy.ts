@@ -9,11 +9,11 @@ import type { Policy } from '../../../chain/protocol/types.ts';
 import { rulesOfState } from '../../../chain/protocol/versions.ts';
 import { differenceOf, type PolicyDifference } from '../../../home/analytics/counterfactual/difference.ts';
 import { type ChainReplay, createChainReplay } from '../../../home/analytics/counterfactual/replay.ts';
-import type { MemberTally, PolicySuspension } from '../../../home/analytics/counterfactual/tally.ts';
+import type { PolicySuspension } from '../../../home/analytics/counterfactual/tally.ts';
 import { equalBytes } from '../../../platform/util/bytes.ts';
 import type { NodeAccess } from '../../access/node-access.ts';
 import { genesisOf, tipState } from '../../access/node-access.ts';
-import { jsonOf, moneyToJson } from '../../rpc/codec.ts';
+import { amountsToJson, moneyToJson } from '../../rpc/codec.ts';
 import { invalidParams, limitExceeded } from '../../rpc/errors.ts';
 import type { Params, Result } from '../../rpc/schema/methods.ts';
 import { findMilestone } from '../../store/chain/milestones.ts';
@@ -153,14 +153,6 @@ export async function simulatePolicy(
   };
 }
 
-function describeTally(tally: MemberTally): Answer['members'][number]['actual'] {
-  return jsonOf(tally) as unknown as Answer['members'][number]['actual'];
-}
-
-function describeAmounts({ actual, simulated }: { actual: bigint; simulated: bigint }) {
-  return { actual: moneyToJson(actual), simulated: moneyToJson(simulated) };
-}
-
 /** Formats a KPI as a string. Shares and ratios get six decimals, because clients might round floats differently. */
 function formatKpi(value: number | bigint | null): string | null {
   if (value === null) return null;
@@ -174,10 +166,10 @@ function describeSuspensions(list: readonly PolicySuspension[]) {
 function describeDifference(difference: PolicyDifference) {
   const { fundNanoEur, bonusesNanoEur, penaltiesNanoEur, rewarded, penalised, suspensions } = difference;
   return {
-    fundNanoEur: describeAmounts(fundNanoEur),
-    bonusesNanoEur: describeAmounts(bonusesNanoEur),
-    bonusesDueNanoEur: describeAmounts(difference.bonusesDueNanoEur),
-    penaltiesNanoEur: describeAmounts(penaltiesNanoEur),
+    fundNanoEur: amountsToJson(fundNanoEur),
+    bonusesNanoEur: amountsToJson(bonusesNanoEur),
+    bonusesDueNanoEur: amountsToJson(difference.bonusesDueNanoEur),
+    penaltiesNanoEur: amountsToJson(penaltiesNanoEur),
     rewarded,
     penalised,
     kpis: difference.kpis.map(({ key, unit, actual, simulated }) => ({
@@ -189,8 +181,8 @@ function describeDifference(difference: PolicyDifference) {
     members: difference.members.map(({ member, actual, simulated }) => ({
       member: accountName(member),
       changeNanoEur: moneyToJson(simulated.billNanoEur - actual.billNanoEur),
-      actual: describeTally(actual),
-      simulated: describeTally(simulated),
+      actual: amountsToJson(actual),
+      simulated: amountsToJson(simulated),
     })),
     suspensions: {
       actual: describeSuspensions(suspensions.actual),

@@ -1,11 +1,6 @@
 /** `billing_getSteps`: executes final blocks again, because receipts lack tiers, offers and balances. */
 
-import {
-  createRecorder,
-  type OpenedStep,
-  type RecordedReading,
-  type Recorder,
-} from '../../../chain/accounting/recorder.ts';
+import { createRecorder, type OpenedStep, type Recorder } from '../../../chain/accounting/recorder.ts';
 import { createGenesisState } from '../../../chain/consensus/genesis.ts';
 import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
 import { encode } from '../../../chain/protocol/codec.ts';
@@ -14,7 +9,7 @@ import { Policy } from '../../../chain/protocol/types.ts';
 import { equalBytes, toHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { genesisOf, type NodeAccess } from '../../access/node-access.ts';
-import { moneyToJson } from '../../rpc/codec.ts';
+import { amountsToJson, moneyToJson } from '../../rpc/codec.ts';
 import type { Params, Result } from '../../rpc/schema/methods.ts';
 import { readBlock } from '../blocks.ts';
 import type { Base } from '../history/base.ts';
@@ -101,19 +96,6 @@ async function advanceReplay(
   });
 }
 
-function describeRecordedReading({
-  gap,
-  ...reading
-}: RecordedReading): Page['items'][number]['readings'][number] {
-  if (gap === undefined) return reading;
-
-  const { openLevy: levy, ...rest } = gap;
-  return {
-    ...reading,
-    gap: { ...rest, ...(levy && { openLevy: { ...levy, paidNanoEur: moneyToJson(levy.paidNanoEur) } }) },
-  };
-}
-
 function describeSteps(steps: readonly OpenedStep[]): Pick<Page, 'items' | 'policies'> {
   const policies: Policy[] = [];
   const items = steps.map(({ policy, savingsNanoEur: _, ...step }) => {
@@ -121,7 +103,9 @@ function describeSteps(steps: readonly OpenedStep[]): Pick<Page, 'items' | 'poli
     return {
       ...step,
       policy: policies.length - 1,
-      readings: step.readings.map(describeRecordedReading),
+      readings: step.readings.map(({ gap, ...reading }) =>
+        gap ? { ...reading, gap: amountsToJson(gap) } : reading,
+      ),
       fundBeforeNanoEur: moneyToJson(step.fundBeforeNanoEur),
       fundAfterNanoEur: moneyToJson(step.fundAfterNanoEur),
     };

@@ -2,11 +2,10 @@
 
 import { sumLines } from '../../../chain/accounting/statement.ts';
 import type { Line } from '../../../chain/accounting/statement-lines.ts';
-import type { TariffParts } from '../../../chain/accounting/statement-tariff.ts';
 import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
 import { reasonNames } from '../../../chain/market/policies/decisions.ts';
 import { type SettlementLine, SUBSTITUTED } from '../../../chain/protocol/receipts.ts';
-import { jsonOf, moneyToJson } from '../../rpc/codec.ts';
+import { amountsToJson, moneyToJson } from '../../rpc/codec.ts';
 import type { Result } from '../../rpc/schema/methods.ts';
 import { buildIncentivesField, describeSharing } from '../blocks.ts';
 import { isFinal, nameOf, type Queries } from '../queries.ts';
@@ -27,10 +26,6 @@ function describePlace({ access }: Queries, node: Posted['node']) {
   };
 }
 
-function partsToJson(parts: TariffParts): NonNullable<Statement['totals']['tariff']> {
-  return jsonOf(parts) as unknown as NonNullable<Statement['totals']['tariff']>;
-}
-
 export function describeLine(queries: Queries, { node, line }: Posted): Statement['lines'][number] {
   return {
     ...line,
@@ -40,7 +35,7 @@ export function describeLine(queries: Queries, { node, line }: Posted): Statemen
     bonusNanoEur: moneyToJson(line.bonusNanoEur),
     penaltyNanoEur: moneyToJson(line.penaltyNanoEur),
     amountNanoEur: moneyToJson(line.amountNanoEur),
-    tariff: line.tariff === null ? null : partsToJson(line.tariff),
+    tariff: amountsToJson(line.tariff),
     ...describePlace(queries, node),
   };
 }
@@ -69,15 +64,5 @@ export function describeReading(
 }
 
 export function describeTotals(lines: readonly Line[]): Statement['totals'] {
-  const totals = sumLines(lines);
-
-  return {
-    valueNanoEur: moneyToJson(totals.valueNanoEur),
-    feeNanoEur: moneyToJson(totals.feeNanoEur),
-    bonusNanoEur: moneyToJson(totals.bonusNanoEur),
-    penaltyNanoEur: moneyToJson(totals.penaltyNanoEur),
-    amountNanoEur: moneyToJson(totals.amountNanoEur),
-    kinds: totals.kinds.map((kind) => ({ ...kind, amountNanoEur: moneyToJson(kind.amountNanoEur) })),
-    tariff: totals.tariff === null ? null : partsToJson(totals.tariff),
-  };
+  return amountsToJson(sumLines(lines));
 }
