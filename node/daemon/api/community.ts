@@ -8,15 +8,13 @@ import { AGGREGATOR, accountName, FUND, NETWORK_OPERATOR, TREASURY } from '../..
 import type { StateStore } from '../../chain/protocol/state-store.ts';
 import { BPS_ONE, floorDiv } from '../../chain/protocol/units.ts';
 import { usesSeedLabels } from '../../home/analytics/kpi/seed-labels.ts';
-import type { NodeAccess } from '../access/node-access.ts';
-import { genesisOf } from '../access/node-access.ts';
+import { genesisOf, type NodeAccess } from '../access/node-access.ts';
 import { moneyToJson } from '../rpc/codec.ts';
 import type { HandlersOf, Params, Result } from '../rpc/schema/methods.ts';
 import { findFirstHeightAt } from './history/branch.ts';
 import { sumStepsBefore } from './history/late-postings.ts';
 import { combineSums, describeOutcome, type Sums } from './history/sums.ts';
-import type { View } from './history/view.ts';
-import { clampToStoredSteps, openView } from './history/view.ts';
+import { clampToStoredSteps, openView, type View } from './history/view.ts';
 import { getOverview } from './overview.ts';
 import type { Queries } from './queries.ts';
 

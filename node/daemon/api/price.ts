@@ -97,12 +97,14 @@ interface Wanted {
   readonly issuedStep?: number | undefined;
 }
 
+type Target = { issue: IssuedPrediction; prediction: Prediction; i: number };
+
 /** The newest prediction of a target step, and the target's index in it. */
 async function findTarget(
   queries: Queries,
   account: number,
   { issuedStep, step }: Wanted,
-): Promise<{ issue: IssuedPrediction; prediction: Prediction; i: number } | null> {
+): Promise<Target | null> {
   const bounds = issuedStep === undefined ? {} : { from: issuedStep, to: issuedStep };
   for (const issue of await listNewestPredictions(queries, { ...bounds, count: MAX_TARGET_PREDICTIONS })) {
     const first = issue.community.firstTargetStep;
@@ -117,11 +119,7 @@ async function findTarget(
 }
 
 /** Finds the newest prediction of a target step. Throws PREDICTION_NOT_FOUND. */
-async function requireTarget(
-  queries: Queries,
-  account: number,
-  wanted: Wanted,
-): Promise<{ issue: IssuedPrediction; prediction: Prediction; i: number }> {
+async function requireTarget(queries: Queries, account: number, wanted: Wanted): Promise<Target> {
   const found = await findTarget(queries, account, wanted);
   if (found !== null) return found;
 

@@ -13,15 +13,13 @@ export type HomeReader = (
   step: number,
 ) => { loadWh: number; pvWh: number; chargedWh?: number } | null;
 
+type JournalReaders = Map<string, ReturnType<typeof createJournalReader>>;
+
 /** By node folder. A reader parses only what was added since its last call. */
-const journals = new WeakMap<NodeAccess, Map<string, ReturnType<typeof createJournalReader>>>();
+const journals = new WeakMap<NodeAccess, JournalReaders>();
 
 async function readDeliveries(access: NodeAccess, folder: string) {
-  const readers = getOrInsert(
-    journals,
-    access,
-    () => new Map<string, ReturnType<typeof createJournalReader>>(),
-  );
+  const readers: JournalReaders = getOrInsert(journals, access, () => new Map());
   const { entries } = await getOrInsert(readers, folder, () => createJournalReader(folder))();
 
   const deliveries = entries.flatMap((entry) => (entry.event === 'delivered' ? entry.delivery : []));

@@ -9,8 +9,7 @@ import {
   stepAt,
 } from '../../chain/market/windows.ts';
 import type { ClearingReceipt, FeederCheck } from '../../chain/protocol/receipts.ts';
-import type { NodeAccess } from '../access/node-access.ts';
-import { genesisOf, tipState } from '../access/node-access.ts';
+import { genesisOf, type NodeAccess, tipState } from '../access/node-access.ts';
 import { invalidParams } from '../rpc/errors.ts';
 import type { TopicData } from '../rpc/schema/rpc.ts';
 import type { StepPhase } from '../rpc/schema/shared.ts';

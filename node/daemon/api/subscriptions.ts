@@ -3,8 +3,7 @@
 import { digestReceipts } from '../../chain/accounting/digest.ts';
 import type { Notice } from '../../chain/core/events.ts';
 import { openSteps } from '../../chain/market/windows.ts';
-import type { NodeAccess } from '../access/node-access.ts';
-import { tipState } from '../access/node-access.ts';
+import { type NodeAccess, tipState } from '../access/node-access.ts';
 import type { RpcServer } from '../rpc/server.ts';
 import type { ReorgRecord } from '../store/chain/reorg-record.ts';
 import { readSummary } from './blocks.ts';

@@ -50,26 +50,24 @@ export async function listTrades(queries: Queries, filter: Filter): Promise<Page
   const isAscending = filter.order === 'asc';
 
   const items: Page['items'] = [];
-  let nextCursor: string | null = null;
   for await (const node of findCandidates(queries, filter, start)) {
     if ((await walk.digest(node)).tradeCount === 0) continue;
 
     const entry = await walk.receipts(node);
-    for (const index of listTradeIndices(
-      entry,
-      node.height === start?.height ? start.index : null,
-      isAscending,
-    )) {
-      if (!matches(entry.receipts.trades[index]!)) continue;
+    const firstIndex = node.height === start?.height ? start.index : null;
+    for (const index of listTradeIndices(entry, firstIndex, isAscending)) {
+      const trade = entry.receipts.trades[index]!;
+      if (!matches(trade)) continue;
       if (items.length === filter.limit) {
-        nextCursor = encodeCursor({ height: node.height, hash: node.idHex, index });
+        const nextCursor = encodeCursor({ height: node.height, hash: node.idHex, index });
         return { items, nextCursor, asOf: asOf(access) };
       }
-      items.push(describeMinedTrade(queries, node, { entry, index }));
+      const place = { blockHash: node.idHex, blockHeight: node.height, final: isFinal(access, node) };
+      items.push({ ...describeTrade(trade, entry.tradeId(index)), ...place });
     }
   }
 
-  return { items, nextCursor, asOf: asOf(access) };
+  return { items, nextCursor: null, asOf: asOf(access) };
 }
 
 /** Candidate blocks from the start of the page, in the requested order. */
@@ -109,20 +107,6 @@ function createMatcher(queries: Queries, filter: Filter): (trade: Trade) => bool
     (step === undefined || trade.step === step) &&
     (kind === null || trade.kind === kind) &&
     (account === null || trade.seller === account || trade.buyer === account);
-}
-
-function describeMinedTrade(
-  queries: Queries,
-  node: HeaderNode,
-  { entry, index }: { entry: BlockReceipts; index: number },
-): Page['items'][number] {
-  const id = entry.tradeId(index);
-  return {
-    ...describeTrade(entry.receipts.trades[index]!, id),
-    blockHash: node.idHex,
-    blockHeight: node.height,
-    final: isFinal(queries.access, node),
-  };
 }
 
 /** Finds a trade on the main chain; null if there is none. */

@@ -5,6 +5,7 @@ import { BID } from '../../../chain/market/clearing/interface.ts';
 import { type Receipts, TRADE_KINDS } from '../../../chain/protocol/receipts.ts';
 import type { TransactionBody } from '../../../chain/protocol/types.ts';
 import { valueNanoEur } from '../../../chain/protocol/units.ts';
+import { sumBigints, sumBy } from '../../../platform/util/sums.ts';
 import type { Result } from '../../rpc/schema/methods.ts';
 import { collectBook, findBookEnd, findOrder, readStepBook, type StepBook, type StepOrder } from '../book.ts';
 import type { Queries } from '../queries.ts';
@@ -33,13 +34,10 @@ function listFills({ trades }: Receipts, step: number, { side, account }: StepOr
 
 /** `isCombined`: the fills are those of several orders together. */
 function describeFills(order: StepOrder, fills: readonly Fill[], isCombined = false): Outcome {
-  const filledWh = fills.reduce((sum, { energyWh }) => sum + energyWh, 0);
+  const filledWh = sumBy(fills, ({ energyWh }) => energyWh);
   if (filledWh === 0) return { state: 'unfilled', filledWh };
 
-  const nanoEur = fills.reduce(
-    (sum, fill) => sum + valueNanoEur(fill.energyWh, fill.priceMicroEurPerKwh),
-    0n,
-  );
+  const nanoEur = sumBigints(fills, (fill) => valueNanoEur(fill.energyWh, fill.priceMicroEurPerKwh));
   const priceMicroEurPerKwh = Number(nanoEur / BigInt(filledWh));
   if (!isCombined)
     return { state: filledWh < order.energyWh ? 'partly-filled' : 'filled', filledWh, priceMicroEurPerKwh };

@@ -10,8 +10,7 @@ import { rulesOfState, stateVersion } from '../../../chain/protocol/versions.ts'
 import { LOCATION_GRID_MICRO_DEG } from '../../../inputs/config/node-config.ts';
 import { equalBytes, fromHex, toHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
-import type { NodeAccess } from '../../access/node-access.ts';
-import { genesisOf, tipState } from '../../access/node-access.ts';
+import { genesisOf, type NodeAccess, tipState } from '../../access/node-access.ts';
 import type { PolicySchedule } from '../../roles/policy/schedule.ts';
 import { invalidParams, rejected } from '../../rpc/errors.ts';
 import type { Params, Result } from '../../rpc/schema/methods.ts';

@@ -11,8 +11,7 @@ import { differenceOf, type PolicyDifference } from '../../../home/analytics/cou
 import { type ChainReplay, createChainReplay } from '../../../home/analytics/counterfactual/replay.ts';
 import type { PolicySuspension } from '../../../home/analytics/counterfactual/tally.ts';
 import { equalBytes } from '../../../platform/util/bytes.ts';
-import type { NodeAccess } from '../../access/node-access.ts';
-import { genesisOf, tipState } from '../../access/node-access.ts';
+import { genesisOf, type NodeAccess, tipState } from '../../access/node-access.ts';
 import { amountsToJson, moneyToJson } from '../../rpc/codec.ts';
 import { invalidParams, limitExceeded } from '../../rpc/errors.ts';
 import type { Params, Result } from '../../rpc/schema/methods.ts';
