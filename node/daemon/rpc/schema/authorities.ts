@@ -86,7 +86,6 @@ export const authorityMethods = {
     summary: 'Returns the miners in force, pending miner changes, and the oracle and regulator keys',
     access: 'read',
     light: true,
-    params: () => z.strictObject({}),
     result: () =>
       z.strictObject({
         miners: z.array(

@@ -158,7 +158,6 @@ export const chainMethods = {
     summary: 'Get the tip, finality, work and market clock',
     access: 'read',
     light: true,
-    params: () => z.strictObject({}),
     result: info,
     example: () => ({
       params: {},

@@ -83,7 +83,6 @@ export const devMethods = {
     access: 'admin',
     writes: false,
     light: true,
-    params: () => z.strictObject({}),
     result: rules,
     example: () => ({ params: {}, result: SAMPLE }),
   }),

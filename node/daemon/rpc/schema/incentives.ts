@@ -47,7 +47,6 @@ export const incentiveMethods = {
     summary: 'List the announced levies and rewards of steps that are not settled',
     access: 'read',
     light: true,
-    params: () => z.strictObject({}),
     result: () =>
       z.strictObject({
         items: z.array(

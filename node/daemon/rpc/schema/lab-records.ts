@@ -83,7 +83,6 @@ export const labRecordMethods = {
     summary: "Testnet only: get the testnet's manifest and the address of every node",
     access: 'read',
     light: false,
-    params: () => z.strictObject({}),
     result: () =>
       z.strictObject({
         manifest: document().describe('manifest.json; without the token, members have their ids as names'),

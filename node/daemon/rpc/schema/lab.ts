@@ -142,7 +142,6 @@ export const labMethods = {
     summary: 'Testnet only: get every testnet node, who reaches whom, all branches and the faults',
     access: 'read',
     light: true,
-    params: () => z.strictObject({}),
     result: () =>
       z.strictObject({
         self: nodeName(),

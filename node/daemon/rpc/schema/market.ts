@@ -161,7 +161,6 @@ export const marketMethods = {
     summary: "Get the grid's prices for the next step to clear, at the newest wholesale price",
     access: 'read',
     light: true,
-    params: () => z.strictObject({}),
     result: () =>
       z.strictObject({
         step: uint32(),
@@ -178,7 +177,6 @@ export const marketMethods = {
     summary: 'List the steps for which this node takes orders now, earliest first',
     access: 'read',
     light: true,
-    params: () => z.strictObject({}),
     result: () =>
       z.strictObject({
         items: z.array(z.strictObject({ step: uint32(), calendarMs: ms(), tariff: stepTariff() })),

@@ -22,7 +22,6 @@ export const memberMethods = {
     summary: "Get the node's membership or registration status",
     access: 'read',
     light: true,
-    params: () => z.strictObject({}),
     result: () =>
       z.strictObject({
         status: z.enum(JOIN_STATUSES),

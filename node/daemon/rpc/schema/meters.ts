@@ -71,7 +71,6 @@ export const meterMethods = {
     access: 'read',
     exposes: 'readings',
     light: true,
-    params: () => z.strictObject({}),
     result: () =>
       z.strictObject({
         broker: text(300).nullable().describe('broker address; null: no metering'),

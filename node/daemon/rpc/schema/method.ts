@@ -34,12 +34,14 @@ export interface MethodDefinition<P extends z.ZodObject, R extends z.ZodType> {
   readonly alignPositional?: (values: readonly unknown[]) => readonly unknown[];
 }
 
-/** A definition whose schemas are built once, at the first call. */
-export function method<P extends z.ZodObject, R extends z.ZodType>(
-  definition: MethodDefinition<P, R>,
+const noParams = () => z.strictObject({});
+
+/** A definition whose schemas are built once, at the first call. Without `params`, the method takes none. */
+export function method<R extends z.ZodType, P extends z.ZodObject = ReturnType<typeof noParams>>(
+  definition: Omit<MethodDefinition<P, R>, 'params'> & { readonly params?: () => P },
 ): MethodDefinition<P, R> {
-  const writes = definition.writes ?? definition.access !== 'read';
-  return { ...definition, writes, params: once(definition.params), result: once(definition.result) };
+  const { params = noParams as () => P, result, writes = definition.access !== 'read' } = definition;
+  return { ...definition, writes, params: once(params), result: once(result) };
 }
 
 function requestIdParam() {
@@ -69,13 +71,11 @@ export function signingMethod<Shape extends z.ZodRawShape, Answer extends z.ZodR
   const params = () => definition.params().extend({ requestId: requestIdParam() });
   const result = () => definition.result().extend({ repeated: repeatedField() });
   const extended = { ...definition, signs: true, params, result };
-  return method(extended as MethodDefinition<ReturnType<typeof params>, ReturnType<typeof result>>);
+  type Extended = MethodDefinition<ReturnType<typeof params>, ReturnType<typeof result>>;
+  return method<ReturnType<typeof result>, ReturnType<typeof params>>(extended as Extended);
 }
 
 function once<T>(make: () => T): () => T {
-  let made: { value: T } | null = null;
-  return () => {
-    made ??= { value: make() };
-    return made.value;
-  };
+  let made: T | undefined;
+  return () => (made ??= make());
 }

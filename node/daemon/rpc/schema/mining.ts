@@ -12,7 +12,6 @@ export const miningMethods = {
     summary: 'Get mining status: declared and computed hashes, mined and orphaned blocks',
     access: 'read',
     light: true,
-    params: () => z.strictObject({}),
     result: () =>
       z.strictObject({
         enabled: z.boolean(),
@@ -46,7 +45,6 @@ export const miningMethods = {
     summary: 'Count known, valid transactions omitted from blocks with room for them',
     access: 'read',
     light: false,
-    params: () => z.strictObject({}),
     result: () =>
       z.strictObject({
         toleranceMs: ms().describe(
@@ -80,7 +78,6 @@ export const miningMethods = {
     summary: 'Start mining',
     access: 'admin',
     light: false,
-    params: () => z.strictObject({}),
     result: switched,
     example: () => ({ params: {}, result: { enabled: true } }),
   }),
@@ -88,7 +85,6 @@ export const miningMethods = {
     summary: 'Stop mining; the node keeps syncing',
     access: 'admin',
     light: false,
-    params: () => z.strictObject({}),
     result: switched,
     example: () => ({ params: {}, result: { enabled: false } }),
   }),

@@ -61,7 +61,6 @@ export const netMethods = {
     summary: 'List banned peers, with reasons',
     access: 'read',
     light: true,
-    params: () => z.strictObject({}),
     result: () =>
       z.array(
         z.strictObject({
@@ -87,7 +86,6 @@ export const netMethods = {
     summary: 'Get propagation delays of recent blocks from other miners',
     access: 'read',
     light: false,
-    params: () => z.strictObject({}),
     result: () =>
       z.strictObject({
         medianMs: ms().nullable().describe('null: none received since startup'),
@@ -111,7 +109,6 @@ export const netMethods = {
     summary: 'Get peer traffic in bytes since startup, including encryption overhead',
     access: 'read',
     light: true,
-    params: () => z.strictObject({}),
     result: () =>
       z.strictObject({
         receivedBytes: uint(),
@@ -127,7 +124,6 @@ export const netMethods = {
     summary: 'List connected peers',
     access: 'read',
     light: true,
-    params: () => z.strictObject({}),
     result: () =>
       z.array(
         z.strictObject({

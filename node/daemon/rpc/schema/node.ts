@@ -80,7 +80,6 @@ export const nodeMethods = {
     summary: "Get the node's identity and data folder",
     access: 'read',
     light: true,
-    params: () => z.strictObject({}),
     result: () =>
       z.strictObject({
         name: text(64),
@@ -149,7 +148,6 @@ export const nodeMethods = {
     summary: 'Get the health of each component',
     access: 'read',
     light: true,
-    params: () => z.strictObject({}),
     result: health,
     example: () => ({
       params: {},
@@ -173,7 +171,6 @@ export const nodeMethods = {
     summary: 'Shut down gracefully; responds before exiting',
     access: 'admin',
     light: true,
-    params: () => z.strictObject({}),
     result: () => z.strictObject({ accepted: z.boolean() }),
     example: () => ({ params: {}, result: { accepted: true } }),
   }),
@@ -197,7 +194,6 @@ export const nodeMethods = {
     access: 'read',
     exposes: 'nothing',
     light: true,
-    params: () => z.strictObject({}),
     result: () => text(80),
     example: () => ({ params: {}, result: `wattmesh/${VERSION}` }),
   }),
@@ -205,7 +201,6 @@ export const nodeMethods = {
     summary: 'Get the chain id (last 48 bits of the genesis hash), for generic Ethereum clients',
     access: 'read',
     light: false,
-    params: () => z.strictObject({}),
     result: () => z.string().regex(/^0x(?:0|[1-9a-f][0-9a-f]{0,11})$/),
     example: () => ({ params: {}, result: '0x5f1a77c0d2e4' }),
   }),

@@ -92,7 +92,6 @@ export const prosumerMethods = {
     summary: "List each testnet home's node name, member id and peer id; empty outside a testnet",
     access: 'read',
     light: true,
-    params: () => z.strictObject({}),
     result: () =>
       z.strictObject({
         items: z.array(

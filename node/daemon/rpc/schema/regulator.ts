@@ -234,7 +234,6 @@ export const regulatorMethods = {
     summary: 'Get the current and pending policies, the regulators and the fund balance',
     access: 'read',
     light: false,
-    params: () => z.strictObject({}),
     result: () =>
       z.strictObject({
         ...policyFields(),
@@ -281,7 +280,6 @@ export const regulatorMethods = {
     summary: 'List pending registrations, oldest first',
     access: 'read',
     light: false,
-    params: () => z.strictObject({}),
     result: () => z.strictObject({ items: z.array(registration()), asOf: asOf() }),
     example: () => ({ params: {}, result: { items: [SAMPLE_REGISTRATION], asOf: SAMPLE_AS_OF } }),
   }),
