@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { accountName, accountParam, asOf, hash, int32, limitParam, ms, text, uint32 } from './common.ts';
 import { method } from './method.ts';
 import { SAMPLE_AS_OF, SAMPLE_HASH, SAMPLE_ID } from './samples.ts';
+import { placeFields } from './shared.ts';
 
 /** Maximum steps that one call verifies. */
 const MAX_VERIFY_STEPS = 1000;
@@ -24,9 +25,7 @@ export const auditMethods = {
             settledMicroEurPerKwh: int32().describe('actual price of the settled step'),
             predictions: uint32().describe('one for the community and one per active member'),
             inputsRoot: hash(),
-            blockHeight: uint32(),
-            blockHash: hash(),
-            final: z.boolean(),
+            ...placeFields(),
           }),
         ),
         nextToStep: uint32().nullable(),
@@ -62,12 +61,7 @@ export const auditMethods = {
       z.strictObject({
         fromStep: uint32().optional(),
         toStep: uint32().optional(),
-        steps: z
-          .int()
-          .min(1)
-          .max(MAX_VERIFY_STEPS)
-          .default(VERIFY_STEPS)
-          .describe('maximum count, newest first'),
+        steps: limitParam(MAX_VERIFY_STEPS, VERIFY_STEPS).describe('maximum count, newest first'),
       }),
     result: () =>
       z.strictObject({

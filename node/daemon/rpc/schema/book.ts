@@ -1,6 +1,6 @@
 /** `market_getOrders` and `market_compareRules`: a step's order book, and its outcome under each clearing rule. */
 import * as z from 'zod';
-import { accountName, asOf, int32, nanoEur, uint, uint32 } from './common.ts';
+import { accountName, asOf, hash, int32, nanoEur, uint, uint32 } from './common.ts';
 import { method } from './method.ts';
 import { SAMPLE_AS_OF, SAMPLE_ID } from './samples.ts';
 import { CLEARING_RULES, zonePrices } from './shared.ts';
@@ -14,10 +14,7 @@ function order() {
     energyWh: uint32(),
     limitMicroEurPerKwh: int32(),
     filledWh: uint32().nullable().describe('null: not cleared yet'),
-    transaction: z
-      .string()
-      .regex(/^[0-9a-f]{64}$/)
-      .describe('of the order, or of its reveal'),
+    transaction: hash().describe('of the order, or of its reveal'),
   });
 }
 
@@ -27,7 +24,7 @@ function contract() {
     buyer: accountName(),
     energyWh: uint32(),
     priceMicroEurPerKwh: int32(),
-    transaction: z.string().regex(/^[0-9a-f]{64}$/),
+    transaction: hash(),
   });
 }
 

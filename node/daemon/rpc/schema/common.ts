@@ -84,8 +84,8 @@ export function heightParam() {
   return z.union([uint32(), z.enum(BLOCK_TAGS)], { error: 'expected a block height, "latest" or "final"' });
 }
 
-export function limitParam() {
-  return z.int().min(1).max(MAX_LIMIT).default(DEFAULT_LIMIT);
+export function limitParam(max = MAX_LIMIT, usual = DEFAULT_LIMIT) {
+  return z.int().min(1).max(max).default(usual);
 }
 
 export function cursorParam() {

@@ -8,6 +8,8 @@ const MAX_PEERS = 1024;
 const MAX_DELAY_MS = 60_000;
 export const MAX_KBIT_PER_SECOND = 10_000_000;
 
+const bandwidth = () => z.int().min(1).max(MAX_KBIT_PER_SECOND);
+
 function linkRule() {
   return z.strictObject({
     name: z.string().regex(/^[a-z][a-z0-9-]{0,31}$/),
@@ -22,21 +24,12 @@ function linkRule() {
       .describe('outgoing bytes are dropped while the connection stays open'),
     delayMs: uint(MAX_DELAY_MS).default(0).describe('added outgoing latency'),
     jitterMs: uint(MAX_DELAY_MS).default(0).describe('maximum additional random latency'),
-    kbitPerSecond: z
-      .int()
-      .min(1)
-      .max(MAX_KBIT_PER_SECOND)
-      .nullable()
-      .default(null)
-      .describe('null: unlimited'),
+    kbitPerSecond: bandwidth().nullable().default(null).describe('null: unlimited'),
     blackHole: z
       .boolean()
       .optional()
       .describe('bytes of both directions are dropped; a connection that lost some stays open and silent'),
-    downloadKbitPerSecond: z
-      .int()
-      .min(1)
-      .max(MAX_KBIT_PER_SECOND)
+    downloadKbitPerSecond: bandwidth()
       .optional()
       .describe('incoming bandwidth from all of these peers together'),
     addresses: z

@@ -85,12 +85,7 @@ export const priceMethods = {
     params: () =>
       z.strictObject({
         member: whose(),
-        cheapest: z
-          .int()
-          .min(1)
-          .max(PREDICTION_STEPS)
-          .default(3)
-          .describe('number of cheapest steps to return'),
+        cheapest: limitParam(PREDICTION_STEPS, 3).describe('number of cheapest steps to return'),
       }),
     result: () =>
       z.strictObject({
@@ -160,12 +155,7 @@ export const priceMethods = {
     params: () =>
       z.strictObject({
         member: whose(),
-        steps: z
-          .int()
-          .min(1)
-          .max(MAX_ACCURACY_STEPS)
-          .default(ACCURACY_STEPS)
-          .describe('number of recent settled steps'),
+        steps: limitParam(MAX_ACCURACY_STEPS, ACCURACY_STEPS).describe('number of recent settled steps'),
       }),
     result: () =>
       z.strictObject({

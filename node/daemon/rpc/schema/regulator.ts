@@ -127,34 +127,33 @@ function evidenceParam() {
 }
 
 function proposal() {
-  const kind = <K extends string>(name: K) => z.literal(name);
   return z.discriminatedUnion('kind', [
     z.strictObject({
-      kind: kind('admit'),
+      kind: z.literal('admit'),
       registration: hashParam(),
       creditLimitNanoEur: amountParam().optional().describe('default: as requested'),
     }),
     ...membershipProposals(),
     z.strictObject({
-      kind: kind('suspend'),
+      kind: z.literal('suspend'),
       member: memberParam(),
       untilStep: uint32().describe('first step in which the member may trade again'),
       evidence: evidenceParam(),
     }),
-    z.strictObject({ kind: kind('upgrade'), version: uint32(), fromStep: uint32().min(1) }),
-    z.strictObject({ kind: kind('cancelUpgrade') }),
+    z.strictObject({ kind: z.literal('upgrade'), version: uint32(), fromStep: uint32().min(1) }),
+    z.strictObject({ kind: z.literal('cancelUpgrade') }),
     ...tariffProposals(),
     announceProposal(),
     ...authorityProposals(),
-    z.strictObject({ kind: kind('lift'), member: memberParam() }),
-    z.strictObject({ kind: kind('expel'), member: memberParam(), evidence: evidenceParam() }),
+    z.strictObject({ kind: z.literal('lift'), member: memberParam() }),
+    z.strictObject({ kind: z.literal('expel'), member: memberParam(), evidence: evidenceParam() }),
     z.strictObject({
-      kind: kind('rotateKey'),
+      kind: z.literal('rotateKey'),
       member: memberParam(),
       key: hashParam().describe('the new ed25519 public key'),
     }),
     z.strictObject({
-      kind: kind('policy'),
+      kind: z.literal('policy'),
       change: policyChange(),
       fromStep: uint32().optional().describe('default: the earliest step that the time lock allows'),
     }),

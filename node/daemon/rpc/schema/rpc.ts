@@ -45,13 +45,7 @@ export const TOPIC_EXPOSURE: Readonly<Record<Topic, Exposure>> = {
   meter: 'readings',
   member: 'community',
 };
-export const TOPICS = [
-  'newBlock',
-  'newStep',
-  'reorg',
-  'meter',
-  'member',
-] as const satisfies readonly (keyof typeof TOPIC_DATA)[];
+export const TOPICS = Object.keys(TOPIC_DATA) as readonly Topic[];
 export type Topic = keyof typeof TOPIC_DATA;
 export type TopicData<T extends Topic> = z.output<ReturnType<(typeof TOPIC_DATA)[T]>>;
 

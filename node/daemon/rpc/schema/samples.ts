@@ -7,12 +7,15 @@ const ROOT = 'c1d8e30f5b7264a9'.repeat(4);
 
 export const SAMPLE_AS_OF = { height: 42, hash: SAMPLE_HASH };
 
-export const SAMPLE_HEADER = {
-  height: 42,
-  hash: SAMPLE_HASH,
+export const SAMPLE_BLOCK = {
+  ...SAMPLE_AS_OF,
   parent: SAMPLE_PARENT,
   author: 'p-0003',
   timestampMs: 1_723_712_484_000,
+};
+
+export const SAMPLE_HEADER = {
+  ...SAMPLE_BLOCK,
   version: 1,
   nonce: '0'.repeat(63).concat('7'),
   targetHex: `000${'f'.repeat(61)}`,
@@ -26,11 +29,7 @@ export const SAMPLE_HEADER = {
 };
 
 export const SAMPLE_SUMMARY = {
-  height: 42,
-  hash: SAMPLE_HASH,
-  parent: SAMPLE_PARENT,
-  author: 'p-0003',
-  timestampMs: 1_723_712_484_000,
+  ...SAMPLE_BLOCK,
   leadingZeros: 3,
   sizeBytes: 1830,
   transactionCount: 1,

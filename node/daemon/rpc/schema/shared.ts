@@ -26,14 +26,18 @@ export function stepPhase() {
   return z.enum(STEP_PHASES);
 }
 
+/** The fields with which a block's header, summary and row in the tree begin. */
+export function blockFields() {
+  return { height: uint32(), hash: hash(), parent: hash(), author: accountName(), timestampMs: ms() };
+}
+
+/** The block that holds a receipt. */
+export const placeFields = () => ({ blockHeight: uint32(), blockHash: hash(), final: z.boolean() });
+
 /** A header's fields and id. */
 export function header() {
   return z.strictObject({
-    height: uint32(),
-    hash: hash(),
-    parent: hash(),
-    author: accountName(),
-    timestampMs: ms(),
+    ...blockFields(),
     version: uint32(),
     nonce: hash(),
     targetHex: hash(),
@@ -50,11 +54,7 @@ export function header() {
 /** A block as lists and subscriptions show it. */
 export function blockSummary() {
   return z.strictObject({
-    height: uint32(),
-    hash: hash(),
-    parent: hash(),
-    author: accountName(),
-    timestampMs: ms(),
+    ...blockFields(),
     leadingZeros: uint(64),
     sizeBytes: uint32(),
     transactionCount: uint32(),

@@ -20,7 +20,7 @@ import { localeFields } from './locale.ts';
 import { method } from './method.ts';
 import { outcome, SAMPLE_OUTCOME } from './outcome.ts';
 import { SAMPLE_AS_OF, SAMPLE_HASH, SAMPLE_ID } from './samples.ts';
-import { sharing } from './shared.ts';
+import { placeFields, sharing } from './shared.ts';
 
 function tariffParts() {
   return z
@@ -70,9 +70,7 @@ function line() {
     receiptId: hash().describe(
       'trade id; for a deposit, the transaction id of the sealed order; otherwise the root of the settlement line or regulator action',
     ),
-    blockHeight: uint32(),
-    blockHash: hash(),
-    final: z.boolean(),
+    ...placeFields(),
   });
 }
 
@@ -92,20 +90,8 @@ function reading() {
     sharing: sharing().optional().describe('absent in steps of protocol 5'),
     incentives: settledIncentives(),
     outcome: outcome().optional(),
-    blockHeight: uint32(),
-    blockHash: hash(),
-    final: z.boolean(),
+    ...placeFields(),
   });
-}
-
-function sums() {
-  return {
-    valueNanoEur: nanoEur(),
-    feeNanoEur: nanoEur(),
-    bonusNanoEur: nanoEur(),
-    penaltyNanoEur: nanoEur(),
-    amountNanoEur: nanoEur(),
-  };
 }
 
 export function statement() {
@@ -128,7 +114,11 @@ export function statement() {
     lines: z.array(line()),
     readings: z.array(reading()).describe('settlement line of each settled step'),
     totals: z.strictObject({
-      ...sums(),
+      valueNanoEur: nanoEur(),
+      feeNanoEur: nanoEur(),
+      bonusNanoEur: nanoEur(),
+      penaltyNanoEur: nanoEur(),
+      amountNanoEur: nanoEur(),
       kinds: z.array(
         z.strictObject({
           kind: z.enum(LINE_KINDS),

@@ -1,8 +1,9 @@
 /** `chain_getTree`: the newest blocks and their branches. */
 import * as z from 'zod';
-import { accountName, asOf, hash, limitParam, ms, uint32 } from './common.ts';
+import { asOf, limitParam, uint32 } from './common.ts';
 import { method } from './method.ts';
-import { SAMPLE_AS_OF, SAMPLE_HASH, SAMPLE_PARENT } from './samples.ts';
+import { SAMPLE_AS_OF, SAMPLE_BLOCK } from './samples.ts';
+import { blockFields } from './shared.ts';
 
 export const treeMethods = {
   chain_getTree: method({
@@ -15,11 +16,7 @@ export const treeMethods = {
         items: z
           .array(
             z.strictObject({
-              height: uint32(),
-              hash: hash(),
-              parent: hash(),
-              author: accountName(),
-              timestampMs: ms(),
+              ...blockFields(),
               mainChain: z.boolean(),
               invalid: z.boolean().describe('the block body is invalid'),
             }),
@@ -31,17 +28,7 @@ export const treeMethods = {
     example: () => ({
       params: { depth: 20 },
       result: {
-        items: [
-          {
-            height: 42,
-            hash: SAMPLE_HASH,
-            parent: SAMPLE_PARENT,
-            author: 'p-0003',
-            timestampMs: 1_723_712_484_000,
-            mainChain: true,
-            invalid: false,
-          },
-        ],
+        items: [{ ...SAMPLE_BLOCK, mainChain: true, invalid: false }],
         finalHeight: 30,
         asOf: SAMPLE_AS_OF,
       },
