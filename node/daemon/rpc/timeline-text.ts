@@ -40,7 +40,11 @@ export interface Stage {
 /** An order's `side` in its payload. */
 const BID = 0;
 
-const at = ({ timestampMs, hash }: Clearing['block']) => ({ atMs: timestampMs, blockHash: hash });
+const waiting = (name: Stage['name'], line: string): Stage => ({ name, state: 'waiting', lines: [line] });
+
+function recorded(name: Stage['name'], state: Stage['state'], by: Clearing['block'], lines: string[]): Stage {
+  return { name, state, atMs: by.timestampMs, blockHash: by.hash, lines };
+}
 
 /** What a transaction asks for, such as "buy 1 kWh at up to 25 ct/kWh". */
 export function describeTransaction({ kind, payload }: Transaction, formats: TimelineFormats): string {
@@ -102,22 +106,13 @@ function describeChainStages(timeline: Timeline, formats: TimelineFormats): Stag
 
   const mined: Stage =
     block === null
-      ? { name: 'mined', state: 'waiting', lines: ['in the mempool, waiting for a block'] }
-      : {
-          name: 'mined',
-          state: 'done',
-          ...at(block),
-          lines: [`in block ${block.height}, by ${formats.name(block.author)}`],
-        };
+      ? waiting('mined', 'in the mempool, waiting for a block')
+      : recorded('mined', 'done', block, [`in block ${block.height}, by ${formats.name(block.author)}`]);
 
   const final: Stage =
     status === 'final'
       ? { name: 'final', state: 'done', lines: ['its block can no longer be replaced'] }
-      : {
-          name: 'final',
-          state: 'waiting',
-          lines: [`not yet: the chain is final up to block ${finalHeight}`],
-        };
+      : waiting('final', `not yet: the chain is final up to block ${finalHeight}`);
 
   return [...stages, mined, final];
 }
@@ -152,11 +147,7 @@ function explainUnfilled(
 
 function describeFills({ side, clearing, deliveryFromMs }: Trade, formats: TimelineFormats): Stage {
   if (clearing === null) {
-    return {
-      name: 'filled',
-      state: 'waiting',
-      lines: [`the step clears after ${formats.time(deliveryFromMs)} on the nodes' clock`],
-    };
+    return waiting('filled', `the step clears after ${formats.time(deliveryFromMs)} on the nodes' clock`);
   }
 
   const { unfilled, combined, block } = clearing;
@@ -167,12 +158,7 @@ function describeFills({ side, clearing, deliveryFromMs }: Trade, formats: Timel
         `${formats.energy(energyWh)} ${side === 'buy' ? 'from' : 'to'} ${formats.name(counterparty)} at ${formats.price(priceMicroEurPerKwh!)}`,
     );
   if (lines.length === 0) {
-    return {
-      name: 'not filled',
-      state: 'failed',
-      ...at(block),
-      lines: [explainUnfilled(unfilled!, side, formats)],
-    };
+    return recorded('not filled', 'failed', block, [explainUnfilled(unfilled!, side, formats)]);
   }
 
   if (combined)
@@ -182,7 +168,7 @@ function describeFills({ side, clearing, deliveryFromMs }: Trade, formats: Timel
       `${formats.energy(unfilled.energyWh)} not filled: ${explainUnfilled(unfilled, side, formats)}`,
     );
 
-  return { name: 'filled', state: 'done', ...at(block), lines };
+  return recorded('filled', 'done', block, lines);
 }
 
 function describeDelivery(
@@ -194,21 +180,11 @@ function describeDelivery(
     clearing === null || clearing.lines.some(({ energyWh }) => energyWh > 0) ? 'delivered' : 'metered';
   if (settlement === null) {
     const span = `${formats.time(deliveryFromMs)} to ${formats.time(deliveryUntilMs)}`;
-    return {
-      name,
-      state: 'waiting',
-      lines: [`the step runs from ${span} on the nodes' clock; meter readings follow`],
-    };
+    return waiting(name, `the step runs from ${span} on the nodes' clock; meter readings follow`);
   }
 
   const { reading, block } = settlement;
-  if (reading === null)
-    return {
-      name,
-      state: 'failed',
-      ...at(block),
-      lines: ['the member was not metered in this step'],
-    };
+  if (reading === null) return recorded(name, 'failed', block, ['the member was not metered in this step']);
 
   const { energy } = formats;
   const source = reading.substituted ? 'no reading arrived; the estimate is' : 'the meter read';
@@ -226,12 +202,11 @@ function describeDelivery(
     );
   }
 
-  return { name, state: 'done', ...at(block), lines };
+  return recorded(name, 'done', block, lines);
 }
 
 function describeBill({ clearing, settlement }: Trade, formats: TimelineFormats): Stage {
-  if (clearing === null || settlement === null)
-    return { name: 'billed', state: 'waiting', lines: ['when the step is settled'] };
+  if (clearing === null || settlement === null) return waiting('billed', 'when the step is settled');
 
   const lines = clearing.lines.map(({ kind, energyWh, amountNanoEur, valueNanoEur, final }) => {
     const what = [formats.lineKind(kind), ...(energyWh > 0 ? [formats.energy(energyWh)] : [])].join(', ');
@@ -243,12 +218,10 @@ function describeBill({ clearing, settlement }: Trade, formats: TimelineFormats)
   });
 
   const total = `the home's whole bill for this step, not only this order: ${formats.money(settlement.stepNanoEur)}`;
-  return {
-    name: 'billed',
-    state: 'done',
-    ...at(settlement.block),
-    lines: [...(lines.length > 0 ? lines : ['nothing billed for this order']), total],
-  };
+  return recorded('billed', 'done', settlement.block, [
+    ...(lines.length > 0 ? lines : ['nothing billed for this order']),
+    total,
+  ]);
 }
 
 /** The stages in order. A dropped transaction ends early, and only orders and contracts go on after `final`. */
