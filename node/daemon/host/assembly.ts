@@ -1,7 +1,7 @@
 /** State shared by the steps that assemble a daemon. */
 
 import type { Notice } from '../../chain/core/events.ts';
-import type { dataFolder } from '../../inputs/config/data-folder.ts';
+import type { DataFolder } from '../../inputs/config/data-folder.ts';
 import type { NodeConfig, NodeKeys } from '../../inputs/config/node-config.ts';
 import type { BugRecord } from '../../platform/log/bug-record.ts';
 import type { Logger } from '../../platform/log/logger.ts';
@@ -52,7 +52,7 @@ export interface StartOptions {
 
 export interface Assembly {
   options: StartOptions;
-  folder: ReturnType<typeof dataFolder>;
+  folder: DataFolder;
   config: NodeConfig;
   keys: NodeKeys;
   log: Logger;
