@@ -3,13 +3,11 @@
 import { rmSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { readingWindow } from '../../chain/market/windows.ts';
-import type { dataFolder } from '../../inputs/config/data-folder.ts';
 import { identifyFolder } from '../../inputs/config/folder-identity.ts';
 import { clearMark } from '../../inputs/config/folder-marks.ts';
 import { type RunningFile, readToken } from '../../inputs/config/running-file.ts';
 import { writeFileAtomic } from '../../platform/files/atomic-write.ts';
 import { checkFolder } from '../../platform/files/folder-watch.ts';
-import type { Logger } from '../../platform/log/logger.ts';
 import { markBug } from '../../platform/util/bugs.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { declaredLocale } from '../access/locale.ts';
@@ -27,9 +25,9 @@ import { createTotalsUpdater } from '../api/updater.ts';
 import { createSolarLog } from '../roles/member/solar-log.ts';
 import { calendarNow } from '../roles/metering/metering.ts';
 import type { HomeDocument } from '../rpc/home/document.ts';
-import type { Warning } from '../rpc/schema/warnings.ts';
 import { createRpcServer, type RpcServerOptions } from '../rpc/server.ts';
 import { startWarningMonitor, withWarnings } from '../warnings/monitor.ts';
+import type { Assembly } from './assembly.ts';
 import { createNarrator, describeAddresses } from './narration.ts';
 import { choosePrivateReads, provideReadKey } from './private-reads.ts';
 import type { TestnetObserver } from './testnet.ts';
@@ -42,20 +40,14 @@ export interface Served {
   stop(): Promise<void>;
 }
 
-interface ServeOptions {
+interface ServeOptions extends Pick<Assembly, 'options' | 'folder' | 'log' | 'warnings'> {
   access: NodeAccess;
-  folder: ReturnType<typeof dataFolder>;
-  log: Logger;
-  pagesDir: string | null;
-  warnings: readonly Warning[];
   testnet: TestnetObserver | null;
-  hasSimulatedMeter?: boolean | undefined;
-  narrate?: ((message: string) => void) | undefined;
 }
 
 /** Serves the page "My home" to the home network; null unless `homePage` is set. Throws HOME_PAGE_LISTEN_FAILED. */
 async function serveHomeNetwork(
-  { access, folder, log, pagesDir }: ServeOptions,
+  { access, folder, log, options }: ServeOptions,
   document: () => Promise<HomeDocument>,
 ): Promise<{ stop(): Promise<void> } | null> {
   const { homePage } = access.config;
@@ -65,7 +57,7 @@ async function serveHomeNetwork(
   const server = await startHomeServer({
     ...homePage,
     passwordPath: folder.homePassword,
-    pagesDir,
+    pagesDir: options.pagesDir ?? null,
     document,
     nowMs: () => performance.now(),
     log: (level, message, fields) => log[level](fields, message),
@@ -100,7 +92,7 @@ async function announce(given: ServeOptions, url: string): Promise<void> {
 
   writeRunningFile(given, running);
   given.log.info({ url, p2p: running.p2p }, 'node is up');
-  for (const line of describeAddresses(running)) given.narrate?.(line);
+  for (const line of describeAddresses(running)) given.options.narrate?.(line);
   await clearMark(given.folder.root, 'starting');
 }
 
@@ -117,7 +109,7 @@ async function hasOwnTariff({ dataDir, config: { household, feeds } }: NodeAcces
 function prepareSecrets(
   given: ServeOptions,
 ): Pick<RpcServerOptions, 'tokenPath' | 'keptToken' | 'readKeyPath' | 'privateReads'> {
-  const { access, folder, log, testnet, hasSimulatedMeter = false } = given;
+  const { access, folder, log, testnet, options } = given;
   const { config } = access;
 
   // A local testnet has no use for a key, and a large one would wait for each to reach the disk.
@@ -125,7 +117,7 @@ function prepareSecrets(
     dataDir: folder.root,
     config,
     genesis: genesisOf(access),
-    hasSimulatedMeter,
+    hasSimulatedMeter: options.hasSimulatedMeter ?? false,
   });
   if (privateReads !== 'none' || config.lab === null) provideReadKey(folder.readKey, log);
 
@@ -156,7 +148,8 @@ async function describeRates(
 
 /** Starts the node's JSON-RPC server and its warning monitor. Throws as `RpcServer.start`. */
 export async function serveRpc(given: ServeOptions): Promise<Served> {
-  const { access, folder, log, narrate } = given;
+  const { access, folder, log } = given;
+  const { narrate, pagesDir = null } = given.options;
   const { config } = access;
   const isLight = config.roles.includes('light');
   const secrets = prepareSecrets(given);
@@ -175,12 +168,7 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
   const memberFeed = createMemberEvents(access, onMissed);
 
   const server = createRpcServer({
-    host: config.rpc.host,
-    port: config.rpc.port,
-    insecureNonLoopback: config.rpc.insecureNonLoopback,
-    allowedHosts: config.rpc.allowedHosts,
-    corsOrigins: config.rpc.corsOrigins,
-    callsPerMinute: config.rpc.callsPerMinute,
+    ...config.rpc,
     ...secrets,
     handlers: isLight ? lightHandlers(access, handlers) : handlers,
     memberFeed,
@@ -189,7 +177,7 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
     ...(await describeRates(access)),
     home: { hasMember: () => access.config.member !== null, document },
     log: (level, message, fields) => log[level](fields, message),
-    pagesDir: given.pagesDir,
+    pagesDir,
   });
   const { url } = await server.start().catch((error: unknown) => {
     monitor.stop();
