@@ -2,28 +2,15 @@
 import type { Connection } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
 import { WattmeshError } from '../util/errors.ts';
-import type { AddressBook } from './addresses/address-book.ts';
 import { type DialAddress, parseAddress, parsePeerId } from './addresses/addresses.ts';
 import { classifyDialError, DIAL_RESULTS } from './addresses/dial-results.ts';
 import { DIAL_TIMEOUT_MS, type Dialer, isSelfDial } from './dialling/dialer.ts';
 import type { PeerControls } from './interface.ts';
-import type { Admission } from './membership/admission.ts';
-import type { Node } from './node.ts';
-import type { Choices } from './peers/choices.ts';
-import type { Gate } from './peers/gate.ts';
-import type { Links } from './peers/links.ts';
+import type { PeerParts } from './parts.ts';
 import type { Penalties } from './penalties.ts';
-import type { Settings } from './settings.ts';
 import { withDeadline } from './transport/frames.ts';
 
-interface ControlParts {
-  settings: Settings;
-  node: Node;
-  gate: Gate;
-  admission: Admission;
-  links: Links;
-  book: AddressBook;
-  choices: Choices;
+interface ControlParts extends PeerParts {
   penalties: Penalties;
   dialer: Dialer;
   stopping: AbortSignal;

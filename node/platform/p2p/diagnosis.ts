@@ -1,27 +1,15 @@
 /** The state of a node's links, as far as a user may need to act on it. */
-import type { AddressBook, BookEntry } from './addresses/address-book.ts';
+import type { BookEntry } from './addresses/address-book.ts';
 import { parseAddress } from './addresses/addresses.ts';
 import type { DialResult, SeedStatus } from './addresses/dial-results.ts';
 import type { RelayClient } from './dialling/relay.ts';
 import type { NetworkDiagnosis } from './interface.ts';
-import type { Admission } from './membership/admission.ts';
-import type { Node } from './node.ts';
-import type { Choices } from './peers/choices.ts';
-import type { Gate } from './peers/gate.ts';
-import type { Links } from './peers/links.ts';
-import type { Settings } from './settings.ts';
+import type { PeerParts } from './parts.ts';
 import type { PortMapping } from './upnp/port-mapping.ts';
 
-interface DiagnosisParts {
-  settings: Settings;
-  node: Node;
-  gate: Gate;
-  admission: Admission;
+interface DiagnosisParts extends PeerParts {
   relays: RelayClient | null;
   portMapping: PortMapping | null;
-  links: Links;
-  book: AddressBook;
-  choices: Choices;
 }
 
 function judgeSeed(

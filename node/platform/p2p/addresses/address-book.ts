@@ -20,33 +20,26 @@ const FULL_SHARED_FIRST = 2;
 const WRONG_PEER_BACKOFF_MS = 120_000;
 const FOREIGN_BACKOFF_MS = 600_000;
 
-export interface BookEntry {
+interface Entry {
   readonly address: DialAddress;
   /** The peer found at the address; known from the start where the address names it. */
-  readonly peerId: string | null;
-  /** Whether the owner gave the address: in the settings, or while the node ran. */
-  readonly seed: boolean;
-  /** Why the peer is not connected, if it is not. */
-  readonly lastResult: DialResult;
-  readonly failures: number;
-  /** Whether the peer is a full node; null until it has identified itself. */
-  readonly isFull: boolean | null;
-  /** The address's earliest position in a list that a peer shared. */
-  readonly place: number;
-}
-
-interface Entry extends BookEntry {
   peerId: string | null;
+  /** Whether the owner gave the address: in the settings, or while the node ran. */
   seed: boolean;
+  /** Why the peer is not connected, if it is not. */
   lastResult: DialResult;
+  failures: number;
+  /** Whether the peer is a full node; null until it has identified itself. */
+  isFull: boolean | null;
+  /** The address's earliest position in a list that a peer shared. */
+  place: number;
   /** Whether a peer of our chain was reached at this address, or advertised it as its own. */
   known: boolean;
-  failures: number;
-  isFull: boolean | null;
-  place: number;
   dialledMs: number;
   nextDialMs: number;
 }
+
+export type BookEntry = Readonly<Omit<Entry, 'known' | 'dialledMs' | 'nextDialMs'>>;
 
 export interface AddressBook {
   /** Entries whose back-off has passed, fewest failures first, otherwise in random order. */

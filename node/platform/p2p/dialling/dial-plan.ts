@@ -1,25 +1,14 @@
 /** Decides which addresses to dial: added peers and replacements for silent links first, then full nodes, then any peer. */
-import type { AddressBook, BookEntry } from '../addresses/address-book.ts';
-import type { Admission } from '../membership/admission.ts';
-import type { Node } from '../node.ts';
-import type { Choices } from '../peers/choices.ts';
-import type { Gate } from '../peers/gate.ts';
-import type { Links } from '../peers/links.ts';
+import type { BookEntry } from '../addresses/address-book.ts';
+import type { PeerParts } from '../parts.ts';
 import type { Liveness } from '../peers/liveness.ts';
 import { MAX_DIALS, type Settings } from '../settings.ts';
 
 /** After this long, a dial no longer keeps a node without full peers from trying other addresses. */
 const OVERDUE_MS = 4_000;
 
-export interface PlanParts {
-  settings: Settings;
-  node: Node;
-  gate: Gate;
-  admission: Admission;
-  links: Links;
+export interface PlanParts extends PeerParts {
   liveness: Liveness;
-  book: AddressBook;
-  choices: Choices;
   /** The dials in progress. */
   readonly pending: ReadonlyMap<BookEntry, { startedMs: number }>;
 }

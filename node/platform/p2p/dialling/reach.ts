@@ -4,17 +4,12 @@ import { multiaddr } from '@multiformats/multiaddr';
 import type { AddressBook } from '../addresses/address-book.ts';
 import { parseAdvertisedAddress, parseRelayId } from '../addresses/addresses.ts';
 import type { RequestOptions } from '../interface.ts';
-import type { Node } from '../node.ts';
-import type { Gate } from '../peers/gate.ts';
-import type { Links } from '../peers/links.ts';
+import type { PeerParts } from '../parts.ts';
 import { withDeadline } from '../transport/frames.ts';
 import { dialEntry } from './dial.ts';
 import type { RelayClient } from './relay.ts';
 
-interface ReachParts {
-  node: Node;
-  links: Links;
-  gate: Gate;
+interface ReachParts extends Pick<PeerParts, 'node' | 'links' | 'gate'> {
   relays: RelayClient | null;
   book: Pick<AddressBook, 'entriesOf'>;
   stopping: AbortSignal;

@@ -1,14 +1,10 @@
 import type { GossipsubMessage } from '@chainsafe/libp2p-gossipsub';
 import { WattmeshError } from '../../util/errors.ts';
-import { count, type NetworkCounts } from '../counts.ts';
+import { count } from '../counts.ts';
 import type { Network, NetworkHandlers } from '../interface.ts';
 import { watchGossipFrames } from '../internals/gossip-frames.ts';
-import type { Names } from '../names.ts';
-import type { Node } from '../node.ts';
-import type { Links } from '../peers/links.ts';
+import type { LinkParts, Links } from '../peers/links.ts';
 import { POINTS } from '../penalties.ts';
-import type { Settings } from '../settings.ts';
-import type { Topics } from '../subscriptions.ts';
 import { flushWrites } from '../transport/muxer.ts';
 import { takeOverForwarding } from './gossip-forwarding.ts';
 
@@ -19,13 +15,8 @@ export interface Messages extends Pick<Network, 'publish' | 'report' | 'meshPeer
   stop(): void;
 }
 
-export interface MessageParts {
-  settings: Settings;
-  names: Names;
-  node: Node;
+export interface MessageParts extends Pick<LinkParts, 'settings' | 'names' | 'node' | 'topics' | 'counts'> {
   links: Links;
-  topics: Topics;
-  counts: NetworkCounts;
   /** Passes a message to the host. Never throws. */
   onMessage: NetworkHandlers['onMessage'];
 }
