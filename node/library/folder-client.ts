@@ -135,7 +135,7 @@ function createFolderClient(folder: Folder, purpose: Purpose): RpcClient {
       return await connect(contact).send(request);
     } catch (error) {
       // The node restarted after the folder was read. It refuses a token before it runs the method, so nothing runs twice.
-      if (!(error instanceof WattmeshError) || error.code !== 'RPC_UNAUTHORISED') throw error;
+      if (!hasCode(error, 'RPC_UNAUTHORISED')) throw error;
 
       const latest = readContact(folder);
       if (isDeepStrictEqual(latest.credentials, contact.credentials)) throw error;

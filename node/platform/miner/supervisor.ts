@@ -1,3 +1,4 @@
+import '../util/polyfill.ts';
 import { Worker } from 'node:worker_threads';
 import { WattmeshError } from '../util/errors.ts';
 import type { FromWorker, ToWorker, WorkerSettings } from './messages.ts';
@@ -33,7 +34,7 @@ interface SupervisorState {
   spawnedAtMs: number;
   crashes: number;
   restartTimer: NodeJS.Timeout | null;
-  starting: { promise: Promise<void>; resolve: () => void; reject: (error: WattmeshError) => void } | null;
+  starting: PromiseWithResolvers<void> | null;
 }
 
 export function createSupervisor(options: SupervisorOptions): Supervisor {
@@ -48,14 +49,12 @@ export function createSupervisor(options: SupervisorOptions): Supervisor {
   return {
     start() {
       if (state.starting !== null) return state.starting.promise;
-      let settle: { resolve: () => void; reject: (error: WattmeshError) => void } | undefined;
-      const promise = new Promise<void>((resolve, reject) => {
-        settle = { resolve, reject };
-      });
-      state.starting = { promise, ...settle! };
+
+      const starting = Promise.withResolvers<void>();
+      state.starting = starting;
       state.crashes = 0;
       spawn(state, options);
-      return promise;
+      return starting.promise;
     },
     async stop() {
       const { worker, starting, restartTimer } = state;
