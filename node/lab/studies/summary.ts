@@ -1,22 +1,16 @@
 /** Runs a market-only study and summarises it without keeping its steps. */
 
-import type { RunFigures } from '../../chain/accounting/figures.ts';
 import { stepsPerDay } from '../../chain/market/windows.ts';
 import type { ControllerTally } from '../../home/agent/controller/interface.ts';
 import { emptyKpis } from '../../home/analytics/kpi/empty-kpis.ts';
-import type { GridUse } from '../../home/analytics/kpi/grid-use.ts';
 import type { KpiTable } from '../../home/analytics/kpi/kpi-table.ts';
 import { createFlowTally } from '../../home/analytics/kpi/regulation.ts';
 import { recordSanctions, type Sanction } from '../../home/analytics/kpi/sanctions.ts';
 import type { TradeQuality } from '../../home/analytics/kpi/settled-step.ts';
 import type { PriceReplay } from '../../inputs/community/prices.ts';
 import { formatStartDate } from '../../inputs/community/run-start.ts';
-import { type ControllerReport, isIdle } from '../../outputs/reports/controller.ts';
-import type { FeederReport } from '../../outputs/reports/feeder.ts';
-import type { HomeLoss } from '../../outputs/reports/losses.ts';
-import type { RunOutcome, RunOverview } from '../../outputs/reports/outcome.ts';
-import type { PolicyReport } from '../../outputs/reports/policy.ts';
-import type { RegulatorReport } from '../../outputs/reports/regulator.ts';
+import type { CommonSummary } from '../../outputs/reports/chain/summary.ts';
+import { isIdle } from '../../outputs/reports/controller.ts';
 import { withController } from './controller.ts';
 import {
   describeAssumptions,
@@ -47,33 +41,14 @@ export interface MarketOnlyOptions extends StudyKnowledge {
 }
 
 /** The contents of summary.json; money is decimal nanoEUR. */
-export interface MarketOnlySummary extends StudyAssumptions {
+export interface MarketOnlySummary extends CommonSummary, StudyAssumptions {
   kind: 'market-only';
-  figures?: RunFigures;
-  overview?: RunOverview;
-  outcome: RunOutcome | null;
-  /** The homes that `outcome` counts as worse off. Absent without an outcome. */
-  worseOff?: HomeLoss[];
-  regulator?: RegulatorReport;
-  gridUse?: GridUse;
-  preset: string;
-  seed: string;
-  steps: number;
-  members: number;
-  warmUpDays: number;
   /** Local date of step 0. */
   date: string;
   /** Present with `--prices`. */
   priceSource?: PriceReplay['source'];
   rule: string;
   policy: string;
-  /** Present with a policy file. */
-  customPolicy?: PolicyReport;
-  /** Present if the community file has a feeder. */
-  feeder?: FeederReport;
-  /** Present if a controller changed a proposal or failed. */
-  controller?: ControllerReport;
-  blocks: number;
   transactions: number;
   /** By code. */
   refused: Record<string, number>;

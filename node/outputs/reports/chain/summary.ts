@@ -55,25 +55,8 @@ export interface StepSummary {
   localMicroEurPerKwh: number | null;
 }
 
-/** Only a testnet has `staleShare` and `timeToFinality`, which leave out the start. */
-export interface Summary extends Partial<TestnetConsensus> {
-  /** Present with a policy file. */
-  customPolicy?: PolicyReport;
-  ok: boolean;
-  /** By their keys in the table of figures. Absent without a complete chain. */
-  figures?: RunFigures;
-  /** Absent without a complete chain. */
-  overview?: RunOverview;
-  outcome: RunOutcome | null;
-  /** Absent unless a node has all steps in final blocks. */
-  ledger?: RunLedger;
-  /** The homes that `outcome` counts as worse off. Absent without an outcome. */
-  worseOff?: HomeLoss[];
-  regulator?: RegulatorReport;
-  /** Absent without a complete chain. */
-  gridUse?: GridUse;
-  /** Mean absolute error of the chain's price prediction for the next step; null without a predicted price. */
-  priceMaeMicroEurPerKwh: number | null;
+/** What the summary.json of a run of nodes has in common with that of a market-only study. */
+export interface CommonSummary {
   preset: string;
   seed: string;
   steps: number;
@@ -81,12 +64,34 @@ export interface Summary extends Partial<TestnetConsensus> {
   warmUpDays: number;
   /** Local date of step 0; null: unknown. */
   date: string | null;
-  /** Present in a simulation with `--strategy`. */
-  strategy?: StrategyReport;
-  /** Present with `--controller`; in a simulation, only if it changed a proposal or failed. */
+  blocks: number;
+  /** Present with a policy file. */
+  customPolicy?: PolicyReport;
+  /** By their keys in the table of figures. Absent without a complete chain. */
+  figures?: RunFigures;
+  /** Absent without a complete chain. */
+  overview?: RunOverview;
+  outcome: RunOutcome | null;
+  /** The homes that `outcome` counts as worse off. Absent without an outcome. */
+  worseOff?: HomeLoss[];
+  regulator?: RegulatorReport;
+  /** Absent without a complete chain. */
+  gridUse?: GridUse;
+  /** Present with `--controller`; in a simulation or a study, only if it changed a proposal or failed. */
   controller?: ControllerReport;
   /** Present if the community file has a feeder. */
   feeder?: FeederReport | undefined;
+}
+
+/** Only a testnet has `staleShare` and `timeToFinality`, which leave out the start. */
+export interface Summary extends CommonSummary, Partial<TestnetConsensus> {
+  ok: boolean;
+  /** Absent unless a node has all steps in final blocks. */
+  ledger?: RunLedger;
+  /** Mean absolute error of the chain's price prediction for the next step; null without a predicted price. */
+  priceMaeMicroEurPerKwh: number | null;
+  /** Present in a simulation with `--strategy`. */
+  strategy?: StrategyReport;
   /** Present for a testnet. */
   coverage?: Coverage;
   /** Present for a testnet. */
@@ -97,7 +102,6 @@ export interface Summary extends Partial<TestnetConsensus> {
   netted: { energyWh: number; valueNanoEur: string };
   priceByStep: StepSummary[];
   priceForecasts: ChartForecast[];
-  blocks: number;
   blocksPerMiner: Record<string, number>;
   blocksMined: number;
   blocksStale: number;
@@ -287,10 +291,7 @@ function predictionLines({ priceMaeMicroEurPerKwh: error }: Summary, currency: s
 
 /** Explains why the tiers between members do not add up to the shared energy. */
 function sharedLines({ priceByStep }: Summary): string[] {
-  const excessWh = priceByStep.reduce(
-    (sum, step) => sum + step.tradedBetweenMembersWh + step.nettedWh - step.sharedWh,
-    0,
-  );
+  const excessWh = sumBy(priceByStep, (step) => step.tradedBetweenMembersWh + step.nettedWh - step.sharedWh);
   if (excessWh === 0) return [];
   const term =
     excessWh > 0
