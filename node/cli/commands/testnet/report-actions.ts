@@ -11,13 +11,12 @@ import { pickReadOptions } from '../../../inputs/feeds/wholesale/options.ts';
 import { makeOutFolder } from '../../../lab/studies/market/files.ts';
 import { startCompanionStudy } from '../../../lab/studies/objectives/companion.ts';
 import { checkPolicy, loadCommunityOption } from '../../../library/run-files.ts';
-import { mergeInconclusive } from '../../../outputs/reports/chain/check.ts';
+import { mergeInconclusive, requirePassed } from '../../../outputs/reports/chain/check.ts';
 import type { Summary } from '../../../outputs/reports/chain/summary.ts';
 import { describeNodeRun } from '../../../outputs/reports/closing.ts';
 import type { PolicyEffect } from '../../../outputs/reports/effect.ts';
 import { policyWarnings } from '../../../outputs/reports/policy.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
-import { WattmeshError } from '../../../platform/util/errors.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { checkAddress, checkCount, type TestnetArguments } from '../../options.ts';
@@ -136,13 +135,7 @@ export function concludeRun(summary: Summary, conclusion: Conclusion): void {
   policyWarnings(summary.customPolicy).forEach(printWarning);
   if (json) printJson(summary);
 
-  const failed = mergeInconclusive(summary.checks).filter((check) => !check.ok);
-  if (failed.length === 0) return;
-  throw new WattmeshError({
-    code: 'CHECK_FAILED',
-    message: failed.map((check) => `${check.name}: ${check.detail}`).join('; '),
-    remedy,
-  });
+  requirePassed(mergeInconclusive(summary.checks), remedy);
 }
 
 export async function report(args: ReportArguments): Promise<void> {

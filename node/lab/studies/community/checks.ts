@@ -2,9 +2,8 @@
 
 import type { Preset } from '../../../chain/protocol/presets/interface.ts';
 import { expectedMs } from '../../../inputs/community/configured.ts';
-import { type Check, checkThat } from '../../../outputs/reports/chain/check.ts';
+import { type Check, checkThat, requirePassed } from '../../../outputs/reports/chain/check.ts';
 import { checkAgreement, type NodeVerdict } from '../../../outputs/reports/chain/verdict.ts';
-import { WattmeshError } from '../../../platform/util/errors.ts';
 import type { HouseholdRun } from '../../simulation/engine/household-run.ts';
 import type { StudyProgress } from '../savings/types.ts';
 
@@ -130,11 +129,8 @@ export function checksOf(run: HouseholdRun, verdicts: readonly NodeVerdict[]): C
 
 /** Throws CHECK_FAILED. */
 export function requireChecks(summary: { checks: readonly Check[]; seed: string }): void {
-  const failed = summary.checks.filter((check) => !check.ok);
-  if (failed.length === 0) return;
-  throw new WattmeshError({
-    code: 'CHECK_FAILED',
-    message: failed.map((check) => `${check.name}: ${check.detail}`).join('; '),
-    remedy: `to reproduce the failure, run the same command again (seed ${summary.seed})`,
-  });
+  requirePassed(
+    summary.checks,
+    `to reproduce the failure, run the same command again (seed ${summary.seed})`,
+  );
 }

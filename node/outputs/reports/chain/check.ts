@@ -1,4 +1,5 @@
 /** The result of one check of a simulation, a testnet or a chaos scenario. */
+import { WattmeshError } from '../../../platform/util/errors.ts';
 
 /**
  * `passed` rests on at least one observation, and `failed` on a counter-example. `skipped`: the run gave the check nothing
@@ -109,4 +110,11 @@ export function mergeInconclusive(checks: readonly Check[]): Check[] {
     if (check.status !== 'inconclusive' || alike.length === 1) return check;
     return check === alike[0] ? { ...check, name: `${alike.length} checks` } : [];
   });
+}
+
+/** Throws CHECK_FAILED, which lists the checks that failed or are inconclusive. */
+export function requirePassed(checks: readonly Check[], remedy: string): void {
+  const failures = checks.filter(({ ok }) => !ok).map(({ name, detail }) => `${name}: ${detail}`);
+  if (failures.length > 0)
+    throw new WattmeshError({ code: 'CHECK_FAILED', message: failures.join('; '), remedy });
 }
