@@ -6,7 +6,7 @@ import { clientOf } from '../../node/daemon/rpc/client-pool.ts';
 import { writeNodeFolder } from '../../node/daemon/setup/node-folder.ts';
 import { NodeConfig, type NodeKeys } from '../../node/inputs/config/node-config.ts';
 import { readRunningFile, readToken } from '../../node/inputs/config/running-file.ts';
-import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { ignoreCodes } from '../../node/platform/util/errors.ts';
 import { seedsOf } from './ageing-community.ts';
 
 /** The first start computes totals over the whole chain. */
@@ -55,13 +55,9 @@ export function createFolder(root: string, genesis: string, { seeds = [], ...set
 }
 
 async function hasReached(client: Running['client'], height: number): Promise<boolean> {
-  try {
-    return (await client.call('chain_getInfo')).height >= height;
-  } catch (error) {
-    // A light node answers once a peer has proved the state.
-    if (error instanceof WattmeshError && error.code === 'LIGHT_DISABLED') return false;
-    throw error;
-  }
+  // A light node answers once a peer has proved the state.
+  const info = await client.call('chain_getInfo').catch(ignoreCodes('LIGHT_DISABLED'));
+  return info !== null && info.height >= height;
 }
 
 /** Starts a node, calls `use` once it has reached the height, and stops it. */

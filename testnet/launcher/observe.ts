@@ -4,7 +4,7 @@ import type { CallOutcome } from '../../node/daemon/rpc/client-errors.ts';
 import { callOf, clientOf, type RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
-import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { hasCode } from '../../node/platform/util/errors.ts';
 
 export interface NodeView {
   name: string;
@@ -94,7 +94,7 @@ async function viewNode(address: NodeAddress): Promise<NodeView & { info: Result
     };
     return { name: address.name, peers, seat: mining.member, up, info };
   } catch (error) {
-    const isSlow = error instanceof WattmeshError && error.code === 'RPC_TIMEOUT';
+    const isSlow = hasCode(error, 'RPC_TIMEOUT');
     return { name: address.name, up: null, info: null, ...(isSlow && { isSlow }) };
   }
 }

@@ -5,6 +5,7 @@ import type { Check } from '../../node/outputs/reports/chain/check.ts';
 import { type ProofAudit, proofCheck } from '../../node/outputs/reports/chain/kpis-proofs.ts';
 import { meanBlockMsOf } from '../../node/outputs/reports/chain/summary.ts';
 import { settlementCheck } from '../../node/outputs/reports/chain/verdict.ts';
+import { sumBy } from '../../node/platform/util/sums.ts';
 import { canFork, describeDisturbance, isLight, type MarketEvidence } from '../checks/causes.ts';
 import { type Evidence, skipIfPruned } from '../checks/evidence.ts';
 import { checkFinality, type FinalityEvidence } from '../checks/finality.ts';
@@ -22,8 +23,8 @@ export interface RunEvidence extends Evidence {
 
 export function measureMining({ nodes, data }: Evidence): StaleFigures {
   return {
-    mined: nodes.reduce((sum, { blocksMined }) => sum + blocksMined, 0),
-    stale: nodes.reduce((sum, { blocksStale }) => sum + blocksStale, 0),
+    mined: sumBy(nodes, (node) => node.blocksMined),
+    stale: sumBy(nodes, (node) => node.blocksStale),
     propagationMs: measurePropagationMs(nodes),
     meanBlockMs: meanBlockMsOf(data.blocks),
     blockTimesMs: data.blocks.map(({ timestampMs }) => timestampMs),
@@ -48,9 +49,8 @@ function checkStaleRate(evidence: MarketEvidence, maxRate: number | null): Check
 
   const causes = disturbances.filter((each) => canFork(each) && !stopped.includes(each.node.name));
   const endMs = Math.max(0, ...nodes.map(({ tips }) => tips.at(-1)?.atMs ?? 0));
-  const disturbedMs = causes.reduce(
-    (sum, { fromMs, untilMs }) => sum + Math.max(0, Math.min(untilMs ?? endMs, endMs) - fromMs),
-    0,
+  const disturbedMs = sumBy(causes, ({ fromMs, untilMs }) =>
+    Math.max(0, Math.min(untilMs ?? endMs, endMs) - fromMs),
   );
   const excused = Math.min(
     figures.stale,

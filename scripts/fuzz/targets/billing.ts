@@ -13,7 +13,7 @@ import {
   savingOf,
 } from '../../../node/outputs/billing/final/member-check.ts';
 import { parsePayments, parseRegister } from '../../../node/outputs/billing/lists.ts';
-import { WattmeshError } from '../../../node/platform/util/errors.ts';
+import { hasCode } from '../../../node/platform/util/errors.ts';
 import { bytesOfTexts, invariant, orRefused, type Target, textOf } from '../interface.ts';
 
 const TEXTS = [
@@ -107,7 +107,7 @@ function runCheck(input: Uint8Array): string {
   try {
     check = parseCheck(textOf(input), 'check.json');
   } catch (error) {
-    if (error instanceof WattmeshError && error.code === 'BILLING_FILE') return 'refused';
+    if (hasCode(error, 'BILLING_FILE')) return 'refused';
     throw error;
   }
   const { wrongSteps, ...counts } = checkShares(check);

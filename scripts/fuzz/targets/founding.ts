@@ -9,7 +9,7 @@ import {
 import { founderHome } from '../../../node/daemon/setup/founding/request.ts';
 import { requireSignatures, signRequest } from '../../../node/daemon/setup/founding/signatures.ts';
 import { CommunityFile } from '../../../node/inputs/community/file/schema.ts';
-import { WattmeshError } from '../../../node/platform/util/errors.ts';
+import { hasCode } from '../../../node/platform/util/errors.ts';
 import { bytesOfTexts, type OpenTarget, type Target, textOf } from '../interface.ts';
 
 function open(): OpenTarget {
@@ -34,8 +34,8 @@ function open(): OpenTarget {
         assert.deepEqual(JSON.parse(JSON.stringify(request)), signed);
         return 'accepted';
       } catch (error) {
-        if (error instanceof WattmeshError && error.code === 'FOUNDING_FILE') return 'malformed';
-        if (error instanceof WattmeshError && error.code === 'FOUNDING_SIGNATURE') return 'changed';
+        if (hasCode(error, 'FOUNDING_FILE')) return 'malformed';
+        if (hasCode(error, 'FOUNDING_SIGNATURE')) return 'changed';
         throw error;
       }
     },

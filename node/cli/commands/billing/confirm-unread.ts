@@ -2,12 +2,7 @@
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { askYesNo, canAsk } from '../../ask.ts';
 import { printWarning } from '../../output.ts';
-
-interface UnreadOptions {
-  json: boolean;
-  confirmLayout?: boolean | undefined;
-  dryRun?: boolean | undefined;
-}
+import type { ConfirmOptions } from './confirm-layouts.ts';
 
 const WAYS_BACK = {
   books: 'take it back with --undo ID',
@@ -22,7 +17,7 @@ interface UnreadParts {
 
 /** A terminal asks, and the answer is not saved. A script stops at a column, and goes on past a sheet. Throws USAGE. */
 export async function confirmUnread(
-  { json, confirmLayout, dryRun }: UnreadOptions,
+  { json, confirmLayout, dryRun }: Pick<ConfirmOptions, 'json' | 'confirmLayout' | 'dryRun'>,
   path: string,
   { unread: columns = [], unreadSheets = [] }: UnreadParts,
   target: keyof typeof WAYS_BACK,

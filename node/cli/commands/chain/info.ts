@@ -5,7 +5,7 @@ import type { RpcClient } from '../../../daemon/rpc/client.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { timeText } from '../../../outputs/reports/format.ts';
 import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
-import { WattmeshError } from '../../../platform/util/errors.ts';
+import { ignoreCodes, WattmeshError } from '../../../platform/util/errors.ts';
 import { connectToNode, listHomeNames } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printJson, printLine } from '../../output.ts';
@@ -20,18 +20,15 @@ function describeLosses({ reorgs, maxReorgDepth, staleBlocks, ended }: Result<'c
 
 /** A light node cannot answer until it has a state, and its sync status says why it has none. */
 async function readInfo(client: RpcClient): Promise<Result<'chain_getInfo'>> {
-  try {
-    return await client.call('chain_getInfo');
-  } catch (error) {
-    if (!(error instanceof WattmeshError) || error.code !== 'LIGHT_DISABLED') throw error;
+  const info = await client.call('chain_getInfo').catch(ignoreCodes('LIGHT_DISABLED'));
+  if (info !== null) return info;
 
-    const { sync } = await client.call('node_health');
-    throw new WattmeshError({
-      code: error.code,
-      message: `this light node has no state yet, and is ${sync.detail}`,
-      remedy: sync.remedy ?? 'try again when it has synced: wattmesh status shows its progress',
-    });
-  }
+  const { sync } = await client.call('node_health');
+  throw new WattmeshError({
+    code: 'LIGHT_DISABLED',
+    message: `this light node has no state yet, and is ${sync.detail}`,
+    remedy: sync.remedy ?? 'try again when it has synced: wattmesh status shows its progress',
+  });
 }
 
 export function infoCommand(y: Argv): Argv {

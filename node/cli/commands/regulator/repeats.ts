@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto';
 import { createReadStream, existsSync, statSync } from 'node:fs';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
-import { WattmeshError } from '../../../platform/util/errors.ts';
+import { hasCode } from '../../../platform/util/errors.ts';
 import { printNote } from '../../output.ts';
 import type { Target } from '../../target.ts';
 
@@ -39,7 +39,7 @@ export async function isIdUsed(client: Target['client'], id: string | undefined)
     await client.call('regulator_getAnswer', { id, inputHash: '0'.repeat(64) });
     return false;
   } catch (error) {
-    if (error instanceof WattmeshError && error.code === 'REQUEST_ID_CONFLICT') return true;
+    if (hasCode(error, 'REQUEST_ID_CONFLICT')) return true;
     throw error;
   }
 }

@@ -7,6 +7,7 @@ import type { MeterFigures } from '../../../home/metering/publisher.ts';
 import { timeText } from '../../../outputs/reports/format.ts';
 import { isLackOfSpace } from '../../../platform/files/no-space.ts';
 import { sumBy } from '../../../platform/util/sums.ts';
+import { countText } from '../../../platform/util/text.ts';
 import type { SimulatedMeter } from './homes.ts';
 import type { MeterPort, SimulateMetersArguments, SimulateMetersPorts } from './interface.ts';
 import { type Prepared, prepare } from './prepare.ts';
@@ -219,7 +220,7 @@ export async function runMeters(
   const fleet = { ...prepared, meters, shared, takeBoundsChanged };
   const { intervalMs, firstMs, clock } = fleet;
   ports.note(
-    `${meters.length} ${meters.length === 1 ? 'meter' : 'meters'} from ${timeText(firstMs)}, every ${intervalMs / 1000} s, ` +
+    `${countText(meters.length, 'meter')} from ${timeText(firstMs)}, every ${intervalMs / 1000} s, ` +
       (clock.speed === 0 ? 'as fast as possible' : `${clock.speed} times real time`),
   );
 

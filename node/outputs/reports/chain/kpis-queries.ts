@@ -4,7 +4,7 @@ import type { RpcCall } from '../../../daemon/rpc/client-pool.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import type { KpiReferences } from '../../../home/analytics/kpi/kpi-table.ts';
 import type { PricePair } from '../../../home/analytics/kpi/quality-kpis.ts';
-import { WattmeshError } from '../../../platform/util/errors.ts';
+import { ignoreCodes } from '../../../platform/util/errors.ts';
 import { DAY_MS } from '../../../platform/util/time.ts';
 
 /** The one-step-ahead price prediction of every settled step, paired with the realised price. */
@@ -40,10 +40,7 @@ async function askReplay(
   steps: number,
 ): Promise<Pick<KpiReferences, 'bonuses' | 'regulation'>> {
   const asked = { change: { objective: 'none' }, toStep: steps - 1 } as const;
-  const answer = await call('regulator_simulatePolicy', asked).catch((error: unknown) => {
-    if (error instanceof WattmeshError && error.code === 'POLICY_REPLAY_TOO_LARGE') return null;
-    throw error;
-  });
+  const answer = await call('regulator_simulatePolicy', asked).catch(ignoreCodes('POLICY_REPLAY_TOO_LARGE'));
   if (answer === null) return {};
   const bonuses = {
     paidNanoEur: BigInt(answer.bonusesNanoEur.actual),

@@ -1,5 +1,6 @@
 /** A run's bills and balances, as the ledger has them. Unlike costs and savings, they include the miners' fees. */
 import type { RpcCall } from '../../../daemon/rpc/client-pool.ts';
+import { readAllPages } from './collect.ts';
 
 /** Money is decimal nanoEUR. */
 export interface RunLedger {
@@ -16,20 +17,18 @@ export async function readRunLedger(call: RpcCall, steps: number): Promise<RunLe
   const { finalUntilStep } = await call('billing_getPeriod', {});
   if (steps === 0 || finalUntilStep < steps) return undefined;
 
+  const period = { fromStep: 0, untilStep: steps };
+  const activity = await readAllPages((cursor) => call('billing_getActivity', { ...period, cursor }));
+
   const balances = new Map<string, bigint>();
   let [bills, minerFees] = [0n, 0n];
-  let cursor: string | undefined;
-  do {
-    const page = await call('billing_getActivity', { fromStep: 0, untilStep: steps, cursor });
-    for (const { member, totals } of page.items) {
-      balances.set(member, (balances.get(member) ?? 0n) + BigInt(totals.amountNanoEur));
-      for (const { kind, amountNanoEur } of totals.kinds) {
-        if (kind !== 'payment' && kind !== 'payout') bills -= BigInt(amountNanoEur);
-        if (kind === 'network-fee-share') minerFees += BigInt(amountNanoEur);
-      }
+  for (const { member, totals } of activity) {
+    balances.set(member, (balances.get(member) ?? 0n) + BigInt(totals.amountNanoEur));
+    for (const { kind, amountNanoEur } of totals.kinds) {
+      if (kind !== 'payment' && kind !== 'payout') bills -= BigInt(amountNanoEur);
+      if (kind === 'network-fee-share') minerFees += BigInt(amountNanoEur);
     }
-    cursor = page.nextCursor ?? undefined;
-  } while (cursor !== undefined);
+  }
 
   return {
     billsNanoEur: String(bills),
