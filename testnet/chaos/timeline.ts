@@ -1,8 +1,8 @@
 /** Turns the observer's samples into what a report draws. All times are chain ms from the scenario's start. Pure. */
 import type { MinerCount } from '../../node/daemon/testnet-support/quorum.ts';
 import { MAX_LAG } from '../network/conditions.ts';
-import type { FaultEvent } from '../network/injector.ts';
 import type { Observer, Sample, SeenTip } from '../network/observer.ts';
+import type { FaultEvent } from '../network/recorder.ts';
 
 export type NodeState = 'tip' | 'behind' | 'forked' | 'down' | 'silent';
 

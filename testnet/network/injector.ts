@@ -21,22 +21,13 @@ import { STOP_GRACE_MS } from '../launcher/up.ts';
 import { corruptFiles, type Flip, moveDatabaseAway } from './corrupt.ts';
 import * as faults from './faults.ts';
 import { listRunning, type NetworkParts } from './parts.ts';
-import { beginAction, describeFault } from './recorder.ts';
+import { beginAction, describeFault, type FaultEvent } from './recorder.ts';
 
 /** A port may linger for a moment after its process. */
 const PORT_LIMIT_MS = 5000;
 /** A node that is syncing on a busy machine can take longer than one call's timeout. */
 const ANSWER_LIMIT_MS = 120_000;
 const RETRY_MS = 250;
-
-export interface FaultEvent {
-  /** The kind of a new fault; null when one ends. `exit`: a process was found to have ended by itself. */
-  fault: string | null;
-  text: string;
-  node?: string;
-  /** What was done to `node`, such as `kill`, if that says all that a short label needs. */
-  action?: string;
-}
 
 /** Names are the nodes' own; `kill` and `start` also take `meters`. Throws NODE_NOT_RUNNING, NODE_RUNNING, NODE_SHARED. */
 export interface Injector {

@@ -13,9 +13,9 @@ import { bringUp, type Opened, openTestnet, STOP_GRACE_MS, type UpNode } from '.
 import { type Pacing, startClock } from './clock/clock.ts';
 import { blameFailure } from './failures.ts';
 import { guardFolder } from './folder-loss.ts';
-import { createInjector, type FaultEvent, type Injector } from './injector.ts';
+import { createInjector, type Injector } from './injector.ts';
 import type { NetworkParts } from './parts.ts';
-import { recordHalt } from './recorder.ts';
+import { type FaultEvent, recordHalt } from './recorder.ts';
 import { startWatch, type Watch } from './verdict.ts';
 
 const REQUEST_POLL_MS = 100;

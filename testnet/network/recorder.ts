@@ -10,7 +10,6 @@ import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { ignoreFailure } from '../checks/patient-call.ts';
 import { type Action, appendAction } from '../launcher/history/record.ts';
 import { runningNodes, type Testnet } from '../launcher/state.ts';
-import type { FaultEvent } from './injector.ts';
 import { listRunning, type NetworkParts } from './parts.ts';
 import { listSides } from './sides.ts';
 
@@ -36,6 +35,15 @@ const RESULTS: Readonly<Record<string, string>> = {
   'start mining on': 'mining started',
   'stop mining on': 'mining stopped',
 };
+
+export interface FaultEvent {
+  /** The kind of a new fault; null when one ends. `exit`: a process was found to have ended by itself. */
+  fault: string | null;
+  text: string;
+  node?: string;
+  /** What was done to `node`, such as `kill`, if that says all that a short label needs. */
+  action?: string;
+}
 
 export function describeFault({ fault, text, node, action = '' }: FaultEvent): Deed {
   const end = action === 'start' ? 'start' : 'end';
