@@ -103,7 +103,8 @@ export async function createParser(argv: readonly string[]): Promise<Argv> {
     .check((args) => {
       // yargs reads an empty value, such as that of an unset shell variable, as 0.
       const broken = Object.entries(args).find(
-        ([name, value]) => Number.isNaN(value) || (value === 0 && Parser([...argv])[name] === ''),
+        ([name, value]) =>
+          Number.isNaN(value) || (value === 0 && String(Parser([...argv])[name]).trim() === ''),
       );
       if (broken !== undefined) throw new Error(`${quoteFlag(argv, broken[0])} is not a number`);
       if (hidesCommand(argv)) throw new Error('the command must come before "--"');
