@@ -89,7 +89,8 @@ export function blockchainParts(
             .reduce((sum, trade) => sum + trade.energyWh, 0),
         };
       });
-    return csvText(BLOCKCHAIN_COLUMNS, rows.map(Object.values), { header: false });
+    const cells = rows.map((row) => BLOCKCHAIN_COLUMNS.map((column) => row[column]));
+    return csvText(BLOCKCHAIN_COLUMNS, cells, { header: false });
   };
 }
 
