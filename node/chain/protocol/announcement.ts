@@ -1,6 +1,5 @@
 /** Compact block announcements for gossip: transactions that peers already hold are not sent again. */
-import type { ValueOf } from '@chainsafe/ssz';
-import { ContainerType, ListCompositeType } from '@chainsafe/ssz';
+import { ContainerType, ListCompositeType, type ValueOf } from '@chainsafe/ssz';
 import { toHex } from '../../platform/util/bytes.ts';
 import { compareTransactions, transactionId } from './codec.ts';
 import {

@@ -1,6 +1,5 @@
 /** Light node requests and full node responses: headers, and data proven against them. */
-import type { ValueOf } from '@chainsafe/ssz';
-import { ByteListType, ContainerType, ListCompositeType } from '@chainsafe/ssz';
+import { ByteListType, ContainerType, ListCompositeType, type ValueOf } from '@chainsafe/ssz';
 import { Receipts } from './receipts.ts';
 import { SharedContainerType } from './shared-container.ts';
 import { Uint8, Uint32 } from './ssz-basic.ts';

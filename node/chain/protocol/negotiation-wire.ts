@@ -1,7 +1,6 @@
 /** Wire types for negotiation before a step: gossiped intents and frames of direct dialogues. */
 
-import type { ValueOf } from '@chainsafe/ssz';
-import { ByteListType, ContainerType, ListCompositeType } from '@chainsafe/ssz';
+import { ByteListType, ContainerType, ListCompositeType, type ValueOf } from '@chainsafe/ssz';
 import { SharedContainerType } from './shared-container.ts';
 import { cachedMessage, type Signer, signingMessage, type Verifier, verifySignature } from './signing.ts';
 import { Int32, Uint8, Uint16, Uint32, Uint53 } from './ssz-basic.ts';

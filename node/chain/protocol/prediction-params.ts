@@ -1,6 +1,5 @@
 /** Parameters of the chain's price prediction, in genesis (docs/protocol.md, section 11.2). */
-import type { ValueOf } from '@chainsafe/ssz';
-import { ContainerType, ListBasicType, ListCompositeType } from '@chainsafe/ssz';
+import { ContainerType, ListBasicType, ListCompositeType, type ValueOf } from '@chainsafe/ssz';
 import { StructType } from './batched-roots.ts';
 import { Int32, Uint8, Uint16 } from './ssz-basic.ts';
 

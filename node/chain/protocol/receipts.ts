@@ -1,7 +1,6 @@
 /** Receipts: the results of executing a block, under `receiptsRoot`. */
 
-import type { ValueOf } from '@chainsafe/ssz';
-import { ContainerType, ListBasicType, ListCompositeType } from '@chainsafe/ssz';
+import { ContainerType, ListBasicType, ListCompositeType, type ValueOf } from '@chainsafe/ssz';
 import { StructType } from './batched-roots.ts';
 import { extensible, extensibleList } from './extensible.ts';
 import { SettledIncentives } from './incentives.ts';

@@ -4,8 +4,7 @@
  */
 
 import type { LeafNode, Node } from '@chainsafe/persistent-merkle-tree';
-import type { ByteViews } from '@chainsafe/ssz';
-import { UintBigintType, UintNumberType } from '@chainsafe/ssz';
+import { type ByteViews, UintBigintType, UintNumberType } from '@chainsafe/ssz';
 
 function checkInteger(value: number, min: number, max: number): void {
   if (!Number.isInteger(value) || value < min || value > max) {

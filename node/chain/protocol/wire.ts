@@ -1,6 +1,5 @@
 /** Peer-to-peer messages for streams and gossip, each with a hard size limit. */
-import type { ValueOf } from '@chainsafe/ssz';
-import { ByteListType, ContainerType, ListCompositeType } from '@chainsafe/ssz';
+import { ByteListType, ContainerType, ListCompositeType, type ValueOf } from '@chainsafe/ssz';
 import { Uint16, Uint32, Uint256 } from './ssz-basic.ts';
 import { Block, Bytes32, SignedHeader, Transaction } from './types.ts';
 

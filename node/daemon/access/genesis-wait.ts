@@ -1,6 +1,5 @@
 /** What a node says before the genesis time, when no block can exist yet. */
-import type { NodeAccess } from './node-access.ts';
-import { genesisOf } from './node-access.ts';
+import { genesisOf, type NodeAccess } from './node-access.ts';
 
 /** Null once the genesis time has come. */
 export function describeGenesisWait(access: NodeAccess): string | null {

@@ -9,8 +9,7 @@ import {
   type JsonSchema,
   toPascalCase,
 } from './open-rpc-schemas.ts';
-import type { AnyMethod } from './schema/methods.ts';
-import { findMethod, METHOD_NAMES, RPC_VERSION } from './schema/methods.ts';
+import { type AnyMethod, findMethod, METHOD_NAMES, RPC_VERSION } from './schema/methods.ts';
 import { describeEvent, TOPIC_SUMMARIES, TOPICS } from './schema/rpc.ts';
 
 export interface ContentDescriptor {

@@ -1,11 +1,9 @@
 import '../util/polyfill.ts';
 import { noise } from '@chainsafe/libp2p-noise';
 import type { circuitRelayServer, circuitRelayTransport } from '@libp2p/circuit-relay-v2';
-import type { Identify } from '@libp2p/identify';
-import { identify } from '@libp2p/identify';
+import { type Identify, identify } from '@libp2p/identify';
 import type { Connection, ConnectionGater, Libp2p, Logger } from '@libp2p/interface';
-import type { Ping } from '@libp2p/ping';
-import { ping } from '@libp2p/ping';
+import { type Ping, ping } from '@libp2p/ping';
 import { tcp } from '@libp2p/tcp';
 import type { Multiaddr } from '@multiformats/multiaddr';
 import { createLibp2p } from 'libp2p';

@@ -1,8 +1,7 @@
 import type { Auction, Fill } from './auction.ts';
 import { limitKey, MAX_BOOK_ROWS } from './curves.ts';
 import { assertBook, buildAuction, networkFee } from './fills.ts';
-import type { Book } from './interface.ts';
-import { BID } from './interface.ts';
+import { BID, type Book } from './interface.ts';
 
 /** A candidate pair of orders: their limits and the leg fees that each would pay (0 within a zone). */
 export interface Encounter {

@@ -2,13 +2,10 @@
 import { assert } from '../../../platform/util/errors.ts';
 import type { AuctionTerms } from './auction.ts';
 import { assertBook } from './fills.ts';
-import type { Book, Clearing } from './interface.ts';
-import { BID } from './interface.ts';
-import type { ZoneMargin } from './kda.ts';
-import { fillOrders } from './kda.ts';
+import { BID, type Book, type Clearing } from './interface.ts';
+import { fillOrders, type ZoneMargin } from './kda.ts';
 import { fillsHold, findMargins } from './margins.ts';
-import type { Support } from './support.ts';
-import { deriveSupport, deriveZonePrices, middle } from './support.ts';
+import { deriveSupport, deriveZonePrices, middle, type Support } from './support.ts';
 
 /** The certified figures of one zone. */
 export interface ZoneCertificate {

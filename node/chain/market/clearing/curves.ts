@@ -1,6 +1,5 @@
 import { assert } from '../../../platform/util/errors.ts';
-import type { Book } from './interface.ts';
-import { ASK, BID } from './interface.ts';
+import { ASK, BID, type Book } from './interface.ts';
 
 /** Maximum rows of a book: 2^21 rows of 2^32 - 1 Wh sum to less than 2^53, and a row's key fits 53 bits. */
 export const MAX_BOOK_ROWS = 2 ** 21;

@@ -4,10 +4,8 @@ import { assert } from '../../../platform/util/errors.ts';
 import { floorDiv } from '../../protocol/units.ts';
 import type { Auction, Fill } from './auction.ts';
 import { MAX_BOOK_ROWS } from './curves.ts';
-import type { Book } from './interface.ts';
-import { ASK, BID } from './interface.ts';
-import type { FillPair } from './pairing.ts';
-import { pairFills } from './pairing.ts';
+import { ASK, BID, type Book } from './interface.ts';
+import { type FillPair, pairFills } from './pairing.ts';
 import { ration } from './ration.ts';
 
 /** @throws Error if the book has more than 2^21 rows, an unknown zone or side, or a fee is out of range */

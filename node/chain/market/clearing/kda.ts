@@ -1,12 +1,9 @@
 import { assert } from '../../../platform/util/errors.ts';
 import { sum, sumBy } from '../../../platform/util/sums.ts';
-import type { Curves } from './curves.ts';
-import { buildCurves } from './curves.ts';
-import type { Book, Clearing, ClearingRule } from './interface.ts';
-import { ASK, BID } from './interface.ts';
+import { buildCurves, type Curves } from './curves.ts';
+import { ASK, BID, type Book, type Clearing, type ClearingRule } from './interface.ts';
 import { findHubInterval, findOwnInterval, importRangeWh, midpoint, zonePrices } from './prices.ts';
-import type { MarginRange } from './ration.ts';
-import { ration } from './ration.ts';
+import { type MarginRange, ration } from './ration.ts';
 
 /** A zone at the price that separates its full orders from its empty ones. */
 export interface ZoneMargin {

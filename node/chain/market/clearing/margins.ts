@@ -1,10 +1,7 @@
 /** Verifies that fills match those of `clearKda` at given prices, without sorting. */
-import type { Book } from './interface.ts';
-import { ASK, BID } from './interface.ts';
-import type { ZoneMargin } from './kda.ts';
-import { computeMarginRanges } from './kda.ts';
-import type { MarginRange } from './ration.ts';
-import { proRata, shareOverZones } from './ration.ts';
+import { ASK, BID, type Book } from './interface.ts';
+import { computeMarginRanges, type ZoneMargin } from './kda.ts';
+import { type MarginRange, proRata, shareOverZones } from './ration.ts';
 
 /** Minimum net import of every zone at its price: bids above the price minus asks at or below it. */
 function computeLeastImports(book: Book, prices: readonly number[]): Float64Array {

@@ -1,7 +1,6 @@
 import type { AuctionRule, AuctionTerms } from './auction.ts';
 import { assertBook, buildAuction, networkFee, offeredWh, pairFilled, shareProRata } from './fills.ts';
-import type { Book } from './interface.ts';
-import { BID } from './interface.ts';
+import { BID, type Book } from './interface.ts';
 
 /** Midpoint of the grid's buy and sell prices, rounded toward minus infinity. */
 export function midMarketPrice(terms: AuctionTerms): number {

@@ -1,6 +1,5 @@
 import { MAX_BOOK_ROWS } from './curves.ts';
-import type { Book, Clearing } from './interface.ts';
-import { BID } from './interface.ts';
+import { BID, type Book, type Clearing } from './interface.ts';
 
 /** Energy matched between one filled ask and one filled bid; the indices are rows of the book. */
 export interface FillPair {

@@ -1,6 +1,5 @@
 import type { AuctionRule } from './auction.ts';
-import type { PairPricing } from './best-pairs.ts';
-import { matchBestPairs } from './best-pairs.ts';
+import { matchBestPairs, type PairPricing } from './best-pairs.ts';
 
 /** The floored midpoint, adjusted by each side's leg across zones; null unless both limits allow it. */
 const midpointPrices: PairPricing = (encounter) => {

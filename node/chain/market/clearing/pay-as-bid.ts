@@ -1,6 +1,5 @@
 import type { AuctionRule } from './auction.ts';
-import type { PairPricing } from './best-pairs.ts';
-import { matchBestPairs } from './best-pairs.ts';
+import { matchBestPairs, type PairPricing } from './best-pairs.ts';
 
 /** The buyer pays its limit; the seller gets that minus both legs. Null if this is below the seller's limit. */
 const bidPrices: PairPricing = (encounter) => {

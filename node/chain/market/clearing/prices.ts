@@ -1,6 +1,5 @@
 import { clamp } from '../../protocol/units.ts';
-import type { Curves } from './curves.ts';
-import { leastImportWh } from './curves.ts';
+import { type Curves, leastImportWh } from './curves.ts';
 import { ASK, BID } from './interface.ts';
 
 const INT32_SPAN = 2 ** 31;

@@ -1,10 +1,8 @@
 /** Computes in linear time the prices that support given fills: the dual of the call auction. */
 
 import { clamp } from '../../protocol/units.ts';
-import type { Book } from './interface.ts';
-import { BID } from './interface.ts';
-import type { PriceInterval } from './prices.ts';
-import { midpoint } from './prices.ts';
+import { BID, type Book } from './interface.ts';
+import { midpoint, type PriceInterval } from './prices.ts';
 
 /** A zone's fills and the prices at which they are optimal for each of its orders; empty if low > high. */
 export interface ZoneSupport {

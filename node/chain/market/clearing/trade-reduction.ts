@@ -1,7 +1,6 @@
 import type { AuctionRule, AuctionTerms } from './auction.ts';
 import { assertBook, buildAuction, networkFee, offeredWh, pairFilled, shareProRata } from './fills.ts';
-import type { Book } from './interface.ts';
-import { ASK, BID } from './interface.ts';
+import { ASK, BID, type Book } from './interface.ts';
 
 /** The leg fees that orders pay; none if all orders come from one zone. */
 function selectChargedLegs(book: Book, fees: readonly number[]): readonly number[] {

@@ -3,8 +3,7 @@
 import { finalityOf } from '../../../chain/consensus/finality.ts';
 import { genesisRoot, requireGenesis } from '../../../chain/consensus/genesis.ts';
 import type { ChainRules } from '../../../chain/consensus/header.ts';
-import type { CoreLimits } from '../../../chain/core/limits.ts';
-import { MAX_REORG_DEPTH } from '../../../chain/core/limits.ts';
+import { type CoreLimits, MAX_REORG_DEPTH } from '../../../chain/core/limits.ts';
 import { findMinerIdentity, type MinerKeys } from '../../../chain/core/miner-identity.ts';
 import { type Core, createCore } from '../../../chain/core/node.ts';
 import { type GenesisDocument, genesisFromJson } from '../../../chain/protocol/genesis-file.ts';

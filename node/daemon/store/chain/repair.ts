@@ -10,8 +10,7 @@ import { fromHex } from '../../../platform/util/bytes.ts';
 import { hasCode } from '../../../platform/util/errors.ts';
 import { createScrub, type ScrubParts } from './archive/scrub.ts';
 import type { ChainStore } from './chain-store.ts';
-import type { DamageRecord } from './stored-records.ts';
-import { checkRecords, type Damage, type Unread, unreadOf } from './stored-records.ts';
+import { checkRecords, type Damage, type DamageRecord, type Unread, unreadOf } from './stored-records.ts';
 import { type ChainVerification, regenerateReceipts, verifyChain } from './verify-chain.ts';
 
 export interface Repair {

@@ -1,15 +1,11 @@
 /** State shared by the modules of one negotiation. */
 import { BPS_ONE } from '../../../chain/protocol/units.ts';
-import type { Commitments } from './commitments.ts';
-import { createCommitments } from './commitments.ts';
-import type { DecisionLog, NegotiationDecision } from './decisions.ts';
-import { createDecisionLog } from './decisions.ts';
+import { type Commitments, createCommitments } from './commitments.ts';
+import { createDecisionLog, type DecisionLog, type NegotiationDecision } from './decisions.ts';
 import { type GuardedStrategy, guardStrategy } from './guard.ts';
-import type { IntentBook } from './intent-book.ts';
-import { createIntentBook } from './intent-book.ts';
+import { createIntentBook, type IntentBook } from './intent-book.ts';
 import type { NegotiationEffect, NegotiationView, NegotiatorOptions, Withheld } from './interface.ts';
-import type { MessageBudget } from './message-budget.ts';
-import { createMessageBudget } from './message-budget.ts';
+import { createMessageBudget, type MessageBudget } from './message-budget.ts';
 import { MAX_ROUNDS, type NegotiationMessage, type OfferMessage } from './messages.ts';
 
 /**

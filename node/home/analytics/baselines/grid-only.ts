@@ -1,5 +1,4 @@
-import type { Baseline } from './baseline.ts';
-import { settlePricedTrades, tradersOf } from './baseline.ts';
+import { type Baseline, settlePricedTrades, tradersOf } from './baseline.ts';
 
 /** No local trade: every deficit and surplus settles at the grid's prices. */
 export const gridOnly: Baseline = (step) => {

@@ -1,5 +1,4 @@
-import type { BaselineStep } from './baseline.ts';
-import { tradeFeeMicroEurPerKwh } from './baseline.ts';
+import { type BaselineStep, tradeFeeMicroEurPerKwh } from './baseline.ts';
 
 /**
  * Welfare of trades: the exact sum of energy x (buyer's true value - seller's true cost - network fee). Prices only

@@ -1,7 +1,6 @@
 /** KPIs of energy: how much of the community's own generation it uses, and with whom it trades. */
 import { BPS_ONE } from '../../../chain/protocol/units.ts';
-import type { CommunityStep } from './community-step.ts';
-import { absolute, ratioOf, sumWh } from './community-step.ts';
+import { absolute, type CommunityStep, ratioOf, sumWh } from './community-step.ts';
 
 /**
  * PV energy that the community used itself, Wh: the sum over steps of min(D, G + S), with D the load of all members, G

@@ -1,8 +1,7 @@
 /** KPIs of fairness: how savings and prices are spread over the members. */
 
 import { sumBigints } from '../../../platform/util/sums.ts';
-import type { CommunityStep } from './community-step.ts';
-import { absolute, ratioOf } from './community-step.ts';
+import { absolute, type CommunityStep, ratioOf } from './community-step.ts';
 
 /**
  * Gini coefficient, sum over pairs of |x_i - x_j| / (2 n sum of |x|): 0 when all are equal, (n - 1) / n when one has

@@ -3,8 +3,7 @@
 import { KPI_FIGURES } from '../../../chain/accounting/kpi-figures.ts';
 import { valueNanoEur } from '../../../chain/protocol/units.ts';
 import { sumBigints } from '../../../platform/util/sums.ts';
-import type { MemberBill } from './bills.ts';
-import { participationWillingness, savingsQuantileNanoEur } from './bills.ts';
+import { type MemberBill, participationWillingness, savingsQuantileNanoEur } from './bills.ts';
 import type { CommunityStep } from './community-step.ts';
 import {
   deviationRate,
@@ -25,8 +24,8 @@ import {
   tamperDetection,
 } from './quality-kpis.ts';
 import { createRunTotals, type RunTotals } from './run-totals.ts';
-import type { NegotiationEffort } from './welfare-kpis.ts';
 import {
+  type NegotiationEffort,
   negotiationCost,
   priceOfRegulationNanoEur,
   valueTapping,

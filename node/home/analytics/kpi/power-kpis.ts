@@ -1,6 +1,5 @@
 /** KPIs of the community's exchange with the grid over time. Series hold one signed Wh figure per step. */
-import type { CommunityStep } from './community-step.ts';
-import { sumWh } from './community-step.ts';
+import { type CommunityStep, sumWh } from './community-step.ts';
 
 /** Net import of the whole community per step, at the meters; negative where it exports. */
 export function netExchangeWh(steps: readonly CommunityStep[]): number[] {

@@ -4,8 +4,7 @@ import { mean } from '../../../platform/util/statistics.ts';
 import { MINUTE_MS } from '../../../platform/util/time.ts';
 import type { ConsumptionLevels } from '../model.ts';
 import { createKitchen, type Kitchen } from './appliances.ts';
-import type { ExpectedLoad, HouseholdAttributes } from './attributes.ts';
-import { NEUTRAL_CENTI_C } from './attributes.ts';
+import { type ExpectedLoad, type HouseholdAttributes, NEUTRAL_CENTI_C } from './attributes.ts';
 import { logNormal } from './random.ts';
 import {
   applianceLimitW,

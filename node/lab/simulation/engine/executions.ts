@@ -1,6 +1,5 @@
 /** Results of block executions, shared between the nodes of a simulation. */
-import type { Execution } from '../../../chain/consensus/apply-block.ts';
-import { executeBody, isViolation } from '../../../chain/consensus/apply-block.ts';
+import { type Execution, executeBody, isViolation } from '../../../chain/consensus/apply-block.ts';
 import type { ExecuteBlock } from '../../../chain/core/execution.ts';
 import type { StateStore } from '../../../chain/protocol/state-store.ts';
 import { equalBytes, toHex } from '../../../platform/util/bytes.ts';

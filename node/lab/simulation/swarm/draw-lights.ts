@@ -1,6 +1,5 @@
 /** Adds light nodes to a plan, and exposes them to its faults. */
-import type { Fault, Plan } from './plan.ts';
-import { CRASH_MODES } from './plan.ts';
+import { CRASH_MODES, type Fault, type Plan } from './plan.ts';
 import { createPlanRng, type PlanRng } from './plan-rng.ts';
 
 /** Mean interval between the faults that hit one light node alone. */

@@ -20,8 +20,7 @@
  * book and terms must give the same fills. Nothing that is given may be changed.
  */
 import type { AuctionTerms, Fill } from '../../../chain/market/clearing/auction.ts';
-import type { Book } from '../../../chain/market/clearing/interface.ts';
-import { ASK, BID } from '../../../chain/market/clearing/interface.ts';
+import { ASK, BID, type Book } from '../../../chain/market/clearing/interface.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import type { FillRule } from './replica.ts';
 

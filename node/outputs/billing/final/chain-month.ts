@@ -1,7 +1,6 @@
 /** Reads one month from a chain: the recorded steps, and the postings since its start. */
 
-import type { Span } from '../../../chain/accounting/corrections.ts';
-import { createHasher } from '../../../chain/accounting/corrections.ts';
+import { createHasher, type Span } from '../../../chain/accounting/corrections.ts';
 import type { RecordedPeriod } from '../../../chain/accounting/final-settlement.ts';
 import type { RecordedReading, RecordedStep } from '../../../chain/accounting/recorder.ts';
 import { Policy } from '../../../chain/protocol/types.ts';

@@ -1,6 +1,5 @@
 import type { AddressBookPort, Log } from '../interface.ts';
-import type { DialAddress } from './addresses.ts';
-import { parseAddress, parseAdvertisedAddress } from './addresses.ts';
+import { type DialAddress, parseAddress, parseAdvertisedAddress } from './addresses.ts';
 import type { DialResult } from './dial-results.ts';
 
 const MAX_ENTRIES = 512;

@@ -1,7 +1,6 @@
 import '../../util/polyfill.ts';
 import { createHash } from 'node:crypto';
-import type { GossipSubComponents } from '@chainsafe/libp2p-gossipsub';
-import { gossipsub, StrictNoSign } from '@chainsafe/libp2p-gossipsub';
+import { type GossipSubComponents, gossipsub, StrictNoSign } from '@chainsafe/libp2p-gossipsub';
 import { toHex } from '../../util/bytes.ts';
 import type { GossipRouter } from '../internals/gossip-router.ts';
 import type { Names } from '../names.ts';

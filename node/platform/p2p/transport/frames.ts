@@ -1,7 +1,6 @@
 import '../../util/polyfill.ts';
 import type { Stream } from '@libp2p/interface';
-import type { LengthPrefixedStream } from '@libp2p/utils';
-import { lpStream } from '@libp2p/utils';
+import { type LengthPrefixedStream, lpStream } from '@libp2p/utils';
 
 /** Time limits for one frame. */
 export const READ_TIMEOUT_MS = 15_000;
