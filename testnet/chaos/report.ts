@@ -1,10 +1,10 @@
 /** The report of a scenario, as `--json` prints it. */
 import { type Check, type CheckStatus, combineStatuses } from '../../node/outputs/reports/chain/check.ts';
 import type { RunFaults } from '../../node/outputs/reports/chain/faults.ts';
-import type { DroppedWrite, OpenCounts, OutcomeCounts } from '../checks/delivery.ts';
+import type { OpenCounts, OutcomeCounts } from '../checks/delivery.ts';
 import type { Violation } from '../network/ledger.ts';
 import type { TransactionOutcome } from '../network/outcomes.ts';
-import type { NetworkVerdict } from '../network/verdict.ts';
+import type { NetworkVerdict, Reach } from '../network/verdict.ts';
 import { type Calibration, quantile } from './calibrate.ts';
 import type { Figures, TimingTarget, WriteCounts } from './scenario.ts';
 import type { Plan } from './storm/plan.ts';
@@ -28,7 +28,7 @@ export interface ChaosReport {
   /** Every invariant, kept or not. */
   checks: Check[];
   bars: TimingVerdict[];
-  figures: {
+  figures: Omit<Reach, 'notAwaited'> & {
     faults: Record<string, number>;
     /** Kills after which the node was at the common tip again. */
     killsSurvived: number;
@@ -36,12 +36,6 @@ export interface ChaosReport {
     outcomes: OutcomeCounts | null;
     /** Why those that are `open` were not judged; null like `outcomes`. */
     stillOpen: OpenCounts | null;
-    /** How many of them came from clients. */
-    unjudgedWrites: number;
-    /** The clients' transactions that were judged, and are in no block. */
-    droppedWrites: DroppedWrite[];
-    /** The last step that the judged blocks settle; -1: none. */
-    lastJudgedStep: number;
     /** The remaining fault that kept the last writes from being awaited. */
     notAwaited: string | null;
     /** The faults that the nodes recorded, and the estimated readings; null like `outcomes`. */
@@ -76,14 +70,12 @@ export function evaluateTiming(bar: TimingTarget, { sane }: Pick<Calibration, 's
   return { ...bar, verdict: sane ? 'failed' : 'inconclusive' };
 }
 
-export interface ReportParts extends NetworkVerdict, Pick<ChaosReport, 'clock' | 'chainDurationMs'> {
-  scenario: string;
+export interface ReportParts
+  extends NetworkVerdict,
+    Pick<ChaosReport, 'scenario' | 'dir' | 'clock' | 'durationMs' | 'chainDurationMs' | 'calibration'> {
   seed: bigint;
-  dir: string;
-  durationMs: number;
   bars: readonly TimingTarget[];
   figures: Figures;
-  calibration: Calibration;
 }
 
 export function makeReport(parts: ReportParts): ChaosReport {

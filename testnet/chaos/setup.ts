@@ -10,17 +10,15 @@ import { type Opened, openTestnet } from '../launcher/up.ts';
 import { BACKDATE_MS, type Pacing } from '../network/clock/clock.ts';
 import { listRunning } from '../network/parts.ts';
 import { planTestnet } from '../setup/description.ts';
-import type { Scenario, StormOptions } from './scenario.ts';
+import type { ChaosContext, Scenario, StormOptions } from './scenario.ts';
 import { chooseProsumers, readIntactManifest } from './storm/network.ts';
 import { checkNewTestnet, checkNodes, type Plan } from './storm/plan.ts';
 
-export interface ChaosOptions extends StormOptions {
+export interface ChaosOptions
+  extends StormOptions,
+    Pick<ChaosContext, 'seed' | 'minutes' | 'kills' | 'quick'> {
   /** A running testnet here is reused and left running; otherwise one is created here, or in a new folder. */
   dir: string | undefined;
-  seed: bigint;
-  minutes: number;
-  kills: number;
-  quick: boolean;
   /** The size of a new testnet; default: that of the plan, or of the preset. */
   miners?: number | undefined;
   prosumers?: number | undefined;

@@ -17,15 +17,11 @@ import type { StateStore } from '../protocol/state-store.ts';
 import type { Genesis, Policy, TransactionBody } from '../protocol/types.ts';
 import { BPS_ONE } from '../protocol/units.ts';
 import { rulesOfStep } from '../protocol/versions.ts';
-import type { Gap } from './period-types.ts';
+import type { Gap, StepReading } from './period-types.ts';
 
-export interface RecordedReading {
-  readonly member: number;
-  readonly importWh: number;
-  readonly exportWh: number;
+export interface RecordedReading extends Pick<StepReading, 'member' | 'importWh' | 'exportWh' | 'gap'> {
   readonly bonusBps: number;
   readonly penaltyBps: number;
-  readonly gap?: Gap | undefined;
 }
 
 export interface RecordedStep extends Pick<ClearedStep, 'step' | 'policy' | 'agreements' | 'offers'> {

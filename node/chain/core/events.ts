@@ -16,6 +16,7 @@ import type {
   OutboxEntry,
 } from './outbox/entry.ts';
 import type { OwnBlock } from './own-conflicts.ts';
+import type { OutgoingRequest } from './sync-requests.ts';
 import type { Arrival, Judgement } from './verdicts.ts';
 
 export interface Now {
@@ -139,23 +140,9 @@ export type Notice =
   | { type: 'safeMode'; reason: string };
 
 export type Effect =
-  | {
-      type: 'request';
-      requestId: number;
-      peer: string;
-      protocol: Protocol;
-      bytes: Uint8Array;
-      timeoutMs: number;
-    }
+  | ({ type: 'request' } & OutgoingRequest)
   /** A request that only full nodes serve; the response is delivered as for `request`. */
-  | {
-      type: 'askFull';
-      requestId: number;
-      peer: string;
-      protocol: LightProtocol;
-      bytes: Uint8Array;
-      timeoutMs: number;
-    }
+  | ({ type: 'askFull'; protocol: LightProtocol } & Omit<OutgoingRequest, 'protocol'>)
   | { type: 'respond'; requestId: number; bytes: Uint8Array | null }
   /** Respond with blocks: those in memory are included, the others are read from disk by height and id. */
   | {

@@ -1,27 +1,12 @@
 /** The step books of `state-buffer.ts`. Most are opened and cleared between two roots, and never become trees. */
-import type {
-  ContractEntry,
-  ObservationEntry,
-  OrderEntry,
-  Position,
-  ReadingEntry,
-  SealedEntry,
-} from './state.ts';
 import { StepBook } from './state.ts';
 import type { StateStore, StepScalars } from './state-interface.ts';
 import { STEP_RING } from './types.ts';
 
-interface Book {
+interface Book extends Omit<StepBook, keyof StepScalars> {
   readonly step: number;
   isChanged: boolean;
   scalars: StepScalars;
-  orders: OrderEntry[];
-  observations: ObservationEntry[];
-  readings: ReadingEntry[];
-  positions: Position[];
-  contracts: ContractEntry[];
-  sealed: SealedEntry[];
-  revealAuthors: number[];
 }
 
 const { trades, wholesaleMicroEurPerKwh, observedMicroEurPerKwh, temperatureCentiC } =

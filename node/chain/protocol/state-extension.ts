@@ -20,13 +20,13 @@ type IncentiveMethods = Pick<
   'addIncentives' | 'announced' | 'setAnnounced' | 'openLevies' | 'setOpenLevies'
 >;
 
-interface Known {
+export interface KnownExtension {
   announced: readonly AnnouncedStep[] | null;
   authorities: Readonly<Authorities> | null;
   schedule: Readonly<VersionSchedule> | null;
 }
 
-function createIncentiveMethods(view: StateView, known: Known): IncentiveMethods {
+function createIncentiveMethods(view: StateView, known: KnownExtension): IncentiveMethods {
   const isPresent = () =>
     State.isExtendedTree(view.node) && StateExtension.isExtendedTree(view.extension.node);
   const { announced, openLevies } = IncentiveState.fields;
@@ -52,7 +52,7 @@ function createIncentiveMethods(view: StateView, known: Known): IncentiveMethods
   };
 }
 
-export function createExtensionMethods(view: StateView, known: Known): ExtensionMethods {
+export function createExtensionMethods(view: StateView, known: KnownExtension): ExtensionMethods {
   const isExtended = () => State.isExtendedTree(view.node);
   const clearedSteps = () => {
     const list = view.extension.clearedSteps;

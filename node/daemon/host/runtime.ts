@@ -1,14 +1,13 @@
 /** Drives the core in the daemon: events in from the adapters, effects out to them. */
 
 import { chooseTimestampMs } from '../../chain/core/block-time.ts';
-import type { CoreEvent, Effect, Notice } from '../../chain/core/events.ts';
+import type { CoreEvent, Effect } from '../../chain/core/events.ts';
 import { awaitsWaiver } from '../../chain/core/mining.ts';
 import type { Core } from '../../chain/core/node.ts';
 import type { ClientRequest, ClientWrite } from '../../chain/core/outbox/entry.ts';
 import type { Violation } from '../../chain/market/violation.ts';
 import { HeaderBody, type Transaction } from '../../chain/protocol/types.ts';
 import { MAX_ANSWER_BYTES, type Protocol } from '../../chain/protocol/wire.ts';
-import type { Logger } from '../../platform/log/logger.ts';
 import type { Miner } from '../../platform/miner/miner.ts';
 import type { Network } from '../../platform/p2p/interface.ts';
 import { chainClock } from '../../platform/time/clock.ts';
@@ -19,7 +18,7 @@ import type { ChainStore } from '../store/chain/chain-store.ts';
 import { stateAfter } from '../store/chain/rebuild-state.ts';
 import { type OutboxEffect, performOutboxEffect } from '../store/outbox/attach.ts';
 import type { OutboxStore } from '../store/outbox/outbox-store.ts';
-import { callListener, tellListeners } from './listeners.ts';
+import { callListener, type Listeners, tellListeners } from './listeners.ts';
 import { readBlocks } from './read-blocks.ts';
 
 /** Maximum size of a peer's response, including framing. */
@@ -28,19 +27,16 @@ export const MAX_RESPONSE_BYTES = MAX_ANSWER_BYTES + 65_536;
 /** A testnet's clock may stand, so a light node's client waits at most this much real time for the peers' verdict. */
 const PACED_VERDICT_WAIT_MS = 3000;
 
-export interface RuntimeParts {
+export interface RuntimeParts extends Listeners {
   core: Core;
   store: ChainStore;
   /** Required if the core has an outbox. */
   outbox?: OutboxStore;
-  network: Network;
   /** Sends the core's requests; default: `network.request`. */
   request?: Network['request'];
   miner: Miner | null;
-  log: Logger;
   /** Wall clock in UTC ms, for skewing in development; default: the chain clock. */
   wallMs?: () => number;
-  onNotice(notice: Notice): void;
   /** The core has handled an event, which may have changed its chain, mempool or outbox. */
   onCoreEvent?(): void;
   onRepaired(height: number): void;

@@ -20,6 +20,7 @@ import { developmentChain, readOffer, requireKnownVersion } from '../store/chain
 import { decodeMessage, PublicTerms, Refusal, SharedSeeds } from './admission/messages.ts';
 import { homeDefaults, policyOfTerms, roundLocation } from './admission/terms.ts';
 import { writeAsOwner } from './as-owner.ts';
+import type { InitOptions } from './init.ts';
 import { createDataFolder, genesisFileText, jsonText, writeNodeFolder } from './node-folder.ts';
 
 /** User-supplied home attributes; the rest get defaults. Coordinates are rounded before they are stored. */
@@ -36,13 +37,9 @@ export interface HomeOptions {
   yearBuilt?: number | undefined;
 }
 
-export interface JoinOptions {
+export interface JoinOptions extends Pick<InitOptions, 'dataDir' | 'rpcPort' | 'p2pPort' | 'p2pHost'> {
   /** Multiaddress of any node of the community. */
   address: string;
-  dataDir: string;
-  rpcPort: number;
-  p2pPort: number;
-  p2pHost: string;
   home: HomeOptions;
   /** Also accept chains with fewer than ten miners. */
   development: boolean;

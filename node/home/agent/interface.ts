@@ -5,8 +5,7 @@ import type { Sharing } from '../../chain/protocol/receipts.ts';
 import type { Policy, TransactionBody } from '../../chain/protocol/types.ts';
 import type { HomeAttributes } from '../forecast/load-profile.ts';
 import type { BatteryGuide } from '../household/battery.ts';
-import type { FlexibleLoad } from '../household/flexible.ts';
-import type { WarmStart } from '../household/model.ts';
+import type { PlanningTerms } from '../household/model.ts';
 import type { ControllerTally } from './controller/interface.ts';
 import type { SignedContract } from './negotiation/commitments.ts';
 import type { NegotiationDecision } from './negotiation/decisions.ts';
@@ -28,19 +27,7 @@ export interface Home {
 }
 
 /** The member's private data about its home and its supplier. */
-export interface PrivateTerms {
-  /** Cars and water heaters that follow the agent. */
-  readonly flexible?: readonly FlexibleLoad[] | undefined;
-  /** True for a plant, or a battery on its own meter: the typical load of a home does not apply. */
-  readonly hasNoLoad?: boolean | undefined;
-  /** The simulated period, UTC ms. A car's stay that crosses either end is omitted. */
-  readonly period?: { readonly fromMs: number; readonly untilMs: number } | undefined;
-  readonly start?: WarmStart | undefined;
-  readonly exportLimitW?: number | undefined;
-  /** The stated connection, where devices could exceed it. The registered one can be larger. */
-  readonly connectionLimitW?: number | undefined;
-  /** Cars and water heaters give up a gain of at most this much to avoid a high import; absent: the default. */
-  readonly highImportCostMicroEurPerKwh?: number | undefined;
+export interface PrivateTerms extends PlanningTerms {
   /** The member's own tariff for energy that is not shared; absent: the community's. */
   readonly supplierPrices?: ((step: number, wholesaleMicroEurPerKwh: number) => AggregatorPrices) | undefined;
   /** The supplier charges for the highest import of each month. */

@@ -8,11 +8,9 @@ import { followsWholesale } from '../../chain/market/tariff.ts';
 import { openSteps, sendWindow } from '../../chain/market/windows.ts';
 import { createBody } from '../../chain/protocol/codec.ts';
 import type { TransactionBody } from '../../chain/protocol/types.ts';
-import type { Rng } from '../../platform/util/rng.ts';
 import { DEFAULT_EFFICIENCY_BPS, DEFAULT_WEAR_MICRO_EUR_PER_KWH } from '../household/battery.ts';
 import { type BargainingOptions, createBargaining, type Mandate, TICK_MS } from './bargaining.ts';
 import { type CommunityForecast, createCommunityForecast } from './community-forecast.ts';
-import type { ControllerLink } from './controller/interface.ts';
 import { createHomeForecast } from './home-forecast.ts';
 import {
   AGENT_SEQUENCE,
@@ -33,19 +31,19 @@ import {
 import type { Withheld } from './negotiation/interface.ts';
 import { createOutlook, type ObservedMarket, type Outlook, type OutlookOptions } from './outlook.ts';
 import type { Dispatcher } from './planning.ts';
-import type { PricingStrategy } from './pricing.ts';
 import { describeBan } from './reasons.ts';
 import type { SizingName } from './sizing.ts';
-import { createTrader, type Trader } from './trader.ts';
+import { createTrader, type Trader, type TraderOptions } from './trader.ts';
 import type { PastStep } from './warm-up.ts';
 
 const MAX_DECISIONS = 512;
 
-export interface ProsumerOptions extends OutlookOptions, PrivateTerms {
+export interface ProsumerOptions
+  extends OutlookOptions,
+    PrivateTerms,
+    Pick<TraderOptions, 'neighbourhood' | 'pricing' | 'rng' | 'controller'> {
   account: number;
-  neighbourhood: number;
   home: Home;
-  pricing: PricingStrategy;
   dispatcher: Dispatcher;
   /** Order sizing rule from the node's configuration; default: trade the whole expected imbalance. */
   sizing?: SizingName;
@@ -65,8 +63,6 @@ export interface ProsumerOptions extends OutlookOptions, PrivateTerms {
   steps?: number | undefined;
   /** Null: no negotiation, everything goes to the auction. */
   negotiation: Omit<BargainingOptions, 'genesis' | 'account' | 'neighbourhood' | 'rng'> | null;
-  rng: Rng;
-  controller?: ControllerLink | undefined;
   /** Absent: only the agent trades for the member. */
   owner?: OwnerWrites | undefined;
 }

@@ -68,23 +68,35 @@ export interface WarmStart {
   }[];
 }
 
-export interface HomeModel {
-  /** Capacity and initial charge are deliverable energy, after the discharging loss. */
-  readonly battery?: (Battery & { readonly initialWh: number }) | undefined;
-  /** Cars and water heaters. Their use adds to the measured or synthetic load. */
+/** The part of a home's model that its agent plans with. */
+export interface PlanningTerms {
+  /** Cars and water heaters, which follow the agent. Their use adds to the measured or synthetic load. */
   readonly flexible?: readonly FlexibleLoad[] | undefined;
-  /** The UTC ms bounds of a run with a fixed end, by which the devices must be charged. Absent if open-ended. */
+  /**
+   * The UTC ms bounds of a run with a fixed end, by which the devices must be charged. Absent if open-ended.
+   * A car's stay that crosses either end is omitted.
+   */
   readonly period?: { readonly fromMs: number; readonly untilMs: number } | undefined;
   /** Absent: batteries begin with their `initialWh`, and devices are owed nothing. */
   readonly start?: WarmStart | undefined;
   /** Largest export at the meter. The battery charges first; the rest of the PV is curtailed. */
   readonly exportLimitW?: number | undefined;
-  /** The stated connection, where the battery, cars and water heaters could exceed it. They never do. */
+  /**
+   * The stated connection, where the battery, cars and water heaters could exceed it. They never do.
+   * The registered one can be larger.
+   */
   readonly connectionLimitW?: number | undefined;
-  /** The residents put off appliances that would take the synthetic load beyond this. */
-  readonly loadLimitW?: number | undefined;
   /** Cars and water heaters give up a gain of at most this much to avoid a high import; absent: the default. */
   readonly highImportCostMicroEurPerKwh?: number | undefined;
+  /** True for a plant, or a battery on its own meter: there is no load apart from `flexible`. */
+  readonly hasNoLoad?: boolean | undefined;
+}
+
+export interface HomeModel extends PlanningTerms {
+  /** Capacity and initial charge are deliverable energy, after the discharging loss. */
+  readonly battery?: (Battery & { readonly initialWh: number }) | undefined;
+  /** The residents put off appliances that would take the synthetic load beyond this. */
+  readonly loadLimitW?: number | undefined;
   /** Set where the member's terms differ from the chain's tariff; `tariffs/supplier.ts` interprets it. */
   readonly supplier?:
     | { readonly tariff: unknown; readonly timeZone: string; readonly currency: string }
@@ -99,8 +111,6 @@ export interface HomeModel {
   readonly added?: { readonly pvWp: number; readonly heating: boolean } | undefined;
   /** `loadWh` and `pvWh` are the meter's import and export; self-consumption is unknown. */
   readonly isNetMetered?: boolean | undefined;
-  /** True for a plant, or a battery on its own meter: there is no load apart from `flexible`. */
-  readonly hasNoLoad?: boolean | undefined;
   /** Added to an instant to find the same solar time and season in the synthetic climate. */
   readonly climateShiftMs?: number | undefined;
   /** Absent in presets and in testnets of earlier releases: their homes have random traits, and Turin's climate. */

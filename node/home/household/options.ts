@@ -1,5 +1,6 @@
 /** Inputs of the household model. */
 
+import type { CivilTime } from '../../platform/util/calendar.ts';
 import { DEFAULT_EFFICIENCY_BPS } from './battery.ts';
 import type { FlexibleCalendar } from './flexible.ts';
 import type { LoadMoment } from './home/attributes.ts';
@@ -13,12 +14,7 @@ export interface HouseholdWorld<Attributes> {
   /** Mean load of such a home, W (forecast/load-profile). */
   expectedLoadW(home: Attributes, moment: LoadMoment): number;
   /** Local civil time; `weekday` 1 Monday .. 7 (forecast/calendar). */
-  localTime(utcMs: number): {
-    readonly hour: number;
-    readonly weekday: number;
-    readonly month: number;
-    readonly offsetMs: number;
-  };
+  localTime(utcMs: number): Pick<CivilTime, 'hour' | 'weekday' | 'month'> & { readonly offsetMs: number };
   /** Cloudless PV power, W (forecast/solar). */
   clearSkyPvW(system: PvMoment): number;
   /** PV power under clouds, W (forecast/cloudy-pv). */

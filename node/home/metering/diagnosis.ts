@@ -13,13 +13,15 @@ export interface MismatchMemory {
   save(mismatches: Record<string, Mismatch>): void;
 }
 
-interface DiagnosisOptions {
+export interface DiagnosisOptions {
   readonly store: ReadingStore;
   readonly meters: readonly MeterSource[];
+  /** The calendar that readings are measured in, UTC ms. */
   readonly nowMs: () => number;
   readonly wallMs: () => number;
   readonly limitsOf: (meter: MeterSource) => Limits;
   readonly readPowerW: (meterId: string) => number | null;
+  /** Absent: a restart forgets them. */
   readonly mismatches?: MismatchMemory;
 }
 

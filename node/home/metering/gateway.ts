@@ -3,7 +3,7 @@ import { toHex } from '../../platform/util/bytes.ts';
 import { QUARTER_MS } from '../../platform/util/time.ts';
 import { createAssembler } from './assemble.ts';
 import { DEFAULT_MAX_POWER_W, type Limits } from './counter.ts';
-import { createDiagnosis, type Diagnosis, type MismatchMemory } from './diagnosis.ts';
+import { createDiagnosis, type Diagnosis, type DiagnosisOptions } from './diagnosis.ts';
 import { readMessage, type Telemetry } from './mappings.ts';
 import { createRouter, type MeterSource } from './meter-source.ts';
 import type { Figures } from './payload.ts';
@@ -37,11 +37,7 @@ export interface RefusalEvent {
   readonly atMs: number;
 }
 
-export interface GatewayOptions {
-  readonly store: ReadingStore;
-  readonly meters: readonly MeterSource[];
-  /** The calendar that readings are measured in, UTC ms. */
-  readonly nowMs: () => number;
+export interface GatewayOptions extends Pick<DiagnosisOptions, 'store' | 'meters' | 'nowMs' | 'mismatches'> {
   /** The wall clock, which real devices follow; default: `nowMs`. */
   readonly wallMs?: () => number;
   /** Receives each message's timestamp before the clocks are read for it, so that it can correct them. */
@@ -51,8 +47,6 @@ export interface GatewayOptions {
   readonly maxAheadMs?: number;
   /** Age above which a reading counts as delayed; a constant lag above it indicates a wrong clock. */
   readonly delayedMs?: number;
-  /** Absent: a restart forgets them. */
-  readonly mismatches?: MismatchMemory;
 }
 
 export interface Gateway extends Omit<Diagnosis, 'observe'> {

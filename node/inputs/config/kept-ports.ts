@@ -26,7 +26,7 @@ const USERS = {
   homePage: 'the users of "My home"',
 };
 
-interface Listener {
+export interface Listener {
   host: string;
   port: number;
 }

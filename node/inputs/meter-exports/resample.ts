@@ -4,7 +4,7 @@ import { mean } from '../../platform/util/statistics.ts';
 import { DAY_MS, QUARTER_MS } from '../../platform/util/time.ts';
 import { joinPeriods, measure, missingIn, periodOf, periodText, type Series, totalWh } from './series.ts';
 
-interface StepGrid {
+export interface StepGrid {
   readonly startMs: number;
   readonly stepMs: number;
   readonly steps: number;

@@ -41,7 +41,10 @@ export interface MarketOnlyOptions extends StudyKnowledge {
 }
 
 /** The contents of summary.json; money is decimal nanoEUR. */
-export interface MarketOnlySummary extends CommonSummary, StudyAssumptions {
+export interface MarketOnlySummary
+  extends CommonSummary,
+    StudyAssumptions,
+    Pick<StudyResult, 'transactions' | 'refused' | 'stateRoot' | 'dailyRoots'> {
   kind: 'market-only';
   /** Local date of step 0. */
   date: string;
@@ -49,11 +52,6 @@ export interface MarketOnlySummary extends CommonSummary, StudyAssumptions {
   priceSource?: PriceReplay['source'];
   rule: string;
   policy: string;
-  transactions: number;
-  /** By code. */
-  refused: Record<string, number>;
-  stateRoot: string;
-  dailyRoots: StudyResult['dailyRoots'];
   /** Blocks that were executed again with the same state root; 0 without `--replay`. */
   replayedBlocks: number;
   kpis: KpiTable;

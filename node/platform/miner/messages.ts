@@ -1,5 +1,6 @@
 import type { Pace } from '../time/clock.ts';
 import type { HasherName } from './native-hash.ts';
+import type { SearchRequest } from './search.ts';
 
 /** A worker's startup settings. */
 export interface WorkerSettings {
@@ -13,13 +14,10 @@ export interface WorkerSettings {
   readonly counter: SharedArrayBuffer;
 }
 
-export interface WorkerJob {
+export interface WorkerJob extends Omit<SearchRequest, 'maxHashes'> {
   /** Counts calls of `mine`, to distinguish stale results even if job ids repeat. */
   readonly generation: number;
   readonly timestampMs: number;
-  readonly bodyRoot: Uint8Array;
-  readonly target: Uint8Array;
-  readonly nonceStart: Uint8Array;
   /** Replaces the cap of the settings. */
   readonly hashesPerSecond?: number | undefined;
 }

@@ -1,18 +1,12 @@
 /** Calendar dates in a time zone, with the offsets of @date-fns/tz. */
 
+import type { CivilTime } from '../util/calendar.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { DAY_MS } from '../util/time.ts';
 import { firstInstantAt, offsetMsAt } from './time-zone.ts';
 
 /** Civil date and time of an instant, in a zone from the platform's time zone database. */
-export interface LocalTime {
-  readonly year: number;
-  /** 1..12 */
-  readonly month: number;
-  readonly day: number;
-  readonly hour: number;
-  /** ISO 8601: 1 Monday .. 7 Sunday */
-  readonly weekday: number;
+export interface LocalTime extends Omit<CivilTime, 'dayOfYear' | 'msOfDay'> {
   /** Local minus UTC. */
   readonly offsetMs: number;
 }

@@ -9,10 +9,8 @@ import type { BlockFacts, StateFacts } from '../../protocol/follow-wire.ts';
 import type { KnownMembers } from '../../protocol/state-parts.ts';
 import type { Block, Transaction } from '../../protocol/types.ts';
 import type { Chain } from '../chain.ts';
-import type { DeepForks } from '../deep-fork/downloads.ts';
-import type { AbandonedBranch, Effect, Now } from '../events.ts';
-import type { CoreStats } from '../machine.ts';
-import type { Mempool } from '../mempool.ts';
+import type { AbandonedBranch, Effect } from '../events.ts';
+import type { Machine } from '../machine.ts';
 import type { Claimant } from '../sync-status.ts';
 
 /** The known data of a block. `execution.state` is a placeholder until `hasState`. */
@@ -69,16 +67,14 @@ export type PendingRequest =
   | { kind: 'status'; peer: string }
   | { kind: 'headers'; peer: string; parent: HeaderNode };
 
-export interface LightMachine {
+export interface LightMachine
+  extends Pick<Machine, 'mempool' | 'deepForks' | 'stats' | 'now' | 'reportsArrivals'> {
   readonly chain: Chain;
-  readonly mempool: Mempool;
-  readonly deepForks: DeepForks;
   /** Branches that this node has just left by rewinding. */
   readonly abandoned: readonly AbandonedBranch[];
   /** Monotonic time until which each of them is refused; set when a peer first offers it. */
   readonly avoidedUntilMs: Map<AbandonedBranch, number>;
   readonly rng: Rng;
-  readonly stats: CoreStats;
   /** The account key, and during a rotation also the next one. */
   readonly accountKeys: readonly Uint8Array[];
   readonly peers: Map<string, FullPeer>;
@@ -101,9 +97,7 @@ export interface LightMachine {
    * Monotonic time since which a better chain is known and `follow` has brought nothing; null while there is progress.
    */
   stalledSinceMs: number | null;
-  now: Now;
   effects: Effect[];
-  reportsArrivals: boolean;
   nextRequestId: number;
   nextBatch: number;
   /** `nextBatch` when old blocks were last dropped. */

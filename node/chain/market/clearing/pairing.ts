@@ -1,12 +1,9 @@
+import type { Fill } from './auction.ts';
 import { MAX_BOOK_ROWS } from './curves.ts';
 import { BID, type Book, type Clearing } from './interface.ts';
 
 /** Energy matched between one filled ask and one filled bid; the indices are rows of the book. */
-export interface FillPair {
-  sellerIndex: number;
-  buyerIndex: number;
-  energyWh: number;
-}
+export type FillPair = Pick<Fill, 'sellerIndex' | 'buyerIndex' | 'energyWh'>;
 
 /** Pairs sellers with buyers, both in the given order, until one side is used up; `restWh` shrinks accordingly. */
 function pairInOrder(

@@ -32,10 +32,11 @@ export interface BundleFailure {
   /** Such as `proofs[4]`. */
   readonly where: string;
   readonly message: string;
-  /** For an altered prediction: its receipt, member and field, and the first differing byte of its encoding. */
+  /** For an altered prediction, like the fields below: its receipt, such as `predictions[4]`. */
   readonly receipt: string | null;
   readonly member: number | null;
   readonly field: string | null;
+  /** First differing byte of the encoded receipt. */
   readonly byte: number | null;
   readonly expected: string | null;
   readonly found: string | null;

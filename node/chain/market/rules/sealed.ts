@@ -1,6 +1,6 @@
 /** Sealed orders: a commitment until shortly before the gate, then a reveal. Unrevealed orders forfeit a deposit. */
 
-import { ByteVectorType, ContainerType } from '@chainsafe/ssz';
+import { ByteVectorType, ContainerType, type ValueOf } from '@chainsafe/ssz';
 import { equalBytes } from '../../../platform/util/bytes.ts';
 import { accountName } from '../../protocol/accounts.ts';
 import { payloadOf } from '../../protocol/codec.ts';
@@ -27,14 +27,7 @@ const SealedTerms = new ContainerType(
 );
 
 /** The commitment to an order: the root of its terms. `salt` is 32 random bytes, because orders are guessable. */
-export function computeCommitment(terms: {
-  genesisRoot: Uint8Array;
-  step: number;
-  account: number;
-  sequence: number;
-  order: { side: number; energyWh: number; limitMicroEurPerKwh: number };
-  salt: Uint8Array;
-}): Uint8Array {
+export function computeCommitment(terms: ValueOf<typeof SealedTerms>): Uint8Array {
   return SealedTerms.hashTreeRoot(terms);
 }
 

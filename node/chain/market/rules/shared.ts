@@ -2,7 +2,7 @@
 import { accountName } from '../../protocol/accounts.ts';
 import { amountText, localeOf } from '../../protocol/locale.ts';
 import { STATUS } from '../../protocol/membership.ts';
-import { STEP_RING, type TransactionBody } from '../../protocol/types.ts';
+import { type OrderPayload, STEP_RING, type TransactionBody } from '../../protocol/types.ts';
 import { valueNanoEur } from '../../protocol/units.ts';
 import { BID } from '../clearing/interface.ts';
 import type { BlockContext, BookUse } from '../context.ts';
@@ -16,11 +16,7 @@ export interface Rule {
 }
 
 /** Worst-case cost of an order to its member, in nanoEUR. */
-export function worstCaseNanoEur(order: {
-  side: number;
-  energyWh: number;
-  limitMicroEurPerKwh: number;
-}): bigint {
+export function worstCaseNanoEur(order: OrderPayload): bigint {
   const value = valueNanoEur(order.energyWh, order.limitMicroEurPerKwh);
   const cost = order.side === BID ? value : -value;
   return cost > 0n ? cost : 0n;

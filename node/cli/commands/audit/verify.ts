@@ -15,13 +15,8 @@ import { WattmeshError } from '../../../platform/util/errors.ts';
 import { genesisRootFrom, readText } from '../../document-files.ts';
 import { printResult } from '../../output.ts';
 
-interface ShownFailure {
-  readonly check: string;
-  readonly receipt: string | null;
+interface ShownFailure extends Pick<BundleFailure, 'check' | 'receipt' | 'field' | 'byte' | 'message'> {
   readonly member: string | null;
-  readonly field: string | null;
-  readonly byte: number | null;
-  readonly message: string;
   readonly blockHeight?: number;
   readonly where?: string;
 }

@@ -5,22 +5,17 @@ import { requireLoopback, rpcListenError } from '../../../daemon/rpc/listen-rule
 import { checkNeed } from '../../../daemon/setup/start/access.ts';
 import { brokerListenError } from '../../../home/metering/broker-port.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
-import { choosePorts } from '../../../inputs/config/kept-ports.ts';
+import { choosePorts, type Listener } from '../../../inputs/config/kept-ports.ts';
 import type { NodeConfig } from '../../../inputs/config/node-config.ts';
 import { READ } from '../../../platform/files/path-access.ts';
 import { p2pListenError, resolveAddressOptions } from '../../../platform/p2p/addresses/listen-address.ts';
 import { bindHost, hostAndPort } from '../../../platform/util/hosts.ts';
 import { type Finding, finding, toBadFinding } from './checks.ts';
 
-interface Address {
-  host: string;
-  port: number;
-}
-
 /** Resolves to the system's error, or to null once it holds the port. */
 type Listen = (options: ListenOptions) => Promise<NodeJS.ErrnoException | null>;
 
-function describeFree(name: string, { host, port }: Address): Finding {
+function describeFree(name: string, { host, port }: Listener): Finding {
   const where = port === 0 ? `any free port on ${host}` : hostAndPort(host, port);
   return finding(`port ${name}`, 'ok', `${where} is free`);
 }

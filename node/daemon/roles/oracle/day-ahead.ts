@@ -32,14 +32,16 @@ type ServiceSettings = NonNullable<Settings['fallback']>;
 /** ENTSO-E often takes 30 to 90 s for a valid reply. */
 const TIMEOUT_SECONDS = 120;
 
-interface DayAheadOptions {
+export interface DayAheadOptions {
   /** Base of a relative token path; default: the working directory. */
   readonly dataDir?: string;
+  /** Cache of the weather and price services. */
   readonly cacheDir: string;
   readonly nowMs: () => number;
   /** The community's time zone, for warnings. */
   readonly timeZone: string;
   readonly log: Pick<Logger, 'warn'>;
+  /** Aborted when the source is no longer needed. */
   readonly signal: AbortSignal;
   readonly limits?: RetryLimits;
 }

@@ -11,26 +11,17 @@ import { OPEN_METEO, type ServiceAddresses } from '../../../inputs/feeds/weather
 import { createSystemPorts } from '../../../inputs/feeds/weather/system-ports.ts';
 import { pickReadOptions } from '../../../inputs/feeds/wholesale/options.ts';
 import { createPublicationClock } from '../../../inputs/feeds/wholesale/publication.ts';
-import type { Logger } from '../../../platform/log/logger.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { meanBy } from '../../../platform/util/statistics.ts';
 import { forbidsSimulation } from '../real-home.ts';
-import { openDayAheadPrices } from './day-ahead.ts';
+import { type DayAheadOptions, openDayAheadPrices } from './day-ahead.ts';
 import { createSyntheticObservations, type ObservationSource, type PriceProblem } from './oracle.ts';
 import { openPriceFile, type PriceSource } from './prices.ts';
 import { createWeatherObservations } from './weather.ts';
 
-export interface ObservationsOptions {
+export interface ObservationsOptions extends Omit<DayAheadOptions, 'timeZone' | 'limits'> {
   readonly config: Pick<NodeConfig, 'feeds' | 'oracle'> & Partial<Pick<NodeConfig, 'dev' | 'household'>>;
   readonly genesis: Genesis;
-  /** Base of a relative token path. */
-  readonly dataDir?: string;
-  /** Cache of the weather and price services. */
-  readonly cacheDir: string;
-  readonly nowMs: () => number;
-  readonly log: Pick<Logger, 'warn'>;
-  /** Aborted when the source is no longer needed. */
-  readonly signal: AbortSignal;
 }
 
 /** `shiftMs` is how far the source's times are ahead of the calendar. */

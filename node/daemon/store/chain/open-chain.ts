@@ -2,10 +2,9 @@
 
 import { finalityOf } from '../../../chain/consensus/finality.ts';
 import { genesisRoot, requireGenesis } from '../../../chain/consensus/genesis.ts';
-import type { ChainRules } from '../../../chain/consensus/header.ts';
-import { type CoreLimits, MAX_REORG_DEPTH } from '../../../chain/core/limits.ts';
+import { MAX_REORG_DEPTH } from '../../../chain/core/limits.ts';
 import { findMinerIdentity, type MinerKeys } from '../../../chain/core/miner-identity.ts';
-import { type Core, createCore } from '../../../chain/core/node.ts';
+import { type Core, type CoreOptions, createCore } from '../../../chain/core/node.ts';
 import { type GenesisDocument, genesisFromJson } from '../../../chain/protocol/genesis-file.ts';
 import type { Signer, Verifier } from '../../../chain/protocol/signing.ts';
 import type { DataFolder } from '../../../inputs/config/data-folder.ts';
@@ -67,18 +66,14 @@ export function readGenesis(path: string, options: { development: boolean }): Ge
 }
 
 /** Options for opening a store's chain. */
-export interface ReadOptions {
-  rules: ChainRules;
+export interface ReadOptions
+  extends Pick<CoreOptions, 'rules' | 'mining' | 'keepBlocks' | 'fromSnapshot' | 'limits'> {
   beginning: GenesisAnchor;
   /** Null: this node does not mine. */
   miner: (MinerKeys & { member: number | null }) | null;
-  mining: boolean;
   randomSeed: bigint;
   /** If absent, the chain is assumed to have no earlier blocks. */
   nowMs?: number;
-  keepBlocks?: number | null;
-  fromSnapshot?: boolean;
-  limits?: Partial<CoreLimits>;
   log?: StoreLog;
 }
 

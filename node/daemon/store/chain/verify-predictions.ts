@@ -1,6 +1,6 @@
 /** Recomputes stored predictions and checks their receipts against the block headers. */
 import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
-import { findChangedByte } from '../../../chain/market/prediction/bundle.ts';
+import { type BundleFailure, findChangedByte } from '../../../chain/market/prediction/bundle.ts';
 import { checkPredictions } from '../../../chain/market/prediction/verify.ts';
 import type { Prediction } from '../../../chain/protocol/receipts.ts';
 import { Receipts, type Receipts as ReceiptsValue } from '../../../chain/protocol/receipts.ts';
@@ -10,19 +10,10 @@ import { WattmeshError } from '../../../platform/util/errors.ts';
 import type { ChainStore } from './chain-store.ts';
 
 /** A stored prediction or receipt that is unreadable or differs from the consensus result. */
-export interface PredictionFailure {
+export interface PredictionFailure extends Omit<BundleFailure, 'where'> {
   readonly blockHeight: number;
   readonly blockHash: string;
   readonly check: 'record' | 'receiptsRoot' | 'recomputed';
-  /** Such as `predictions[4]`. */
-  readonly receipt: string | null;
-  readonly member: number | null;
-  readonly field: string | null;
-  /** First differing byte of the encoded receipt. */
-  readonly byte: number | null;
-  readonly expected: string | null;
-  readonly found: string | null;
-  readonly message: string;
 }
 
 export interface CheckedBlock {

@@ -36,17 +36,20 @@ export interface Commitments {
   contracts(): readonly Readonly<SignedContract>[];
 }
 
-export function createCommitments(given: {
+export interface CommitmentOptions {
   account: number;
+  /** Imbalance to trade, 0..2^32-1 Wh. */
   quantityWh: number;
   /** Sequences first..first + count - 1 belong to contracts. */
   firstSequence: number;
   sequenceCount: number;
-  /** Blocks beyond the expiry height before an absent contract counts as void. */
+  /** Blocks beyond an expiry height, if the partner set one, before an absent contract counts as void. */
   releaseDepth: number;
-  /** What the member signed before a restart. */
+  /** Contracts known to have been signed before a restart. Their energy and sequences stay reserved. */
   signed?: readonly Readonly<SignedContract>[] | undefined;
-}): Commitments {
+}
+
+export function createCommitments(given: CommitmentOptions): Commitments {
   const held = new Map<string, number>();
   const signed = new Map(given.signed?.map((each) => [contractKey(each.terms), { ...each }]));
   const sequences = new Set(given.signed?.map(({ sequence }) => sequence));

@@ -1,6 +1,6 @@
 /** Events, effects and strategy interface of one member's negotiator for one step. */
 import type { Rng } from '../../../platform/util/rng.ts';
-import type { SignedContract } from './commitments.ts';
+import type { CommitmentOptions, SignedContract } from './commitments.ts';
 import type { NegotiationDecision } from './decisions.ts';
 import type { ContractTerms, Intent, NegotiationMessage, Side } from './messages.ts';
 import type { TariffPrices } from './reservation.ts';
@@ -98,13 +98,10 @@ export interface KnownMember {
   readonly reliabilityBps: number;
 }
 
-export interface NegotiatorOptions {
-  account: number;
+export interface NegotiatorOptions extends CommitmentOptions {
   step: number;
   neighbourhood: number;
   side: Side;
-  /** Imbalance to trade, 0..2^32-1 Wh. */
-  quantityWh: number;
   /** Smallest contract, 1 Wh or more. */
   minWh: number;
   /** Hard limit: the buyer's greatest price with fees, the seller's smallest. */
@@ -121,17 +118,11 @@ export interface NegotiatorOptions {
   endMs: number;
   /** Response timeout of a dialogue. */
   answerMs: number;
-  /** Blocks beyond an expiry height, if the partner set one, before an absent contract counts as void. */
-  releaseDepth: number;
-  firstSequence: number;
-  sequenceCount: number;
   /** Messages sent and read, intents included. */
   messageBudget: number;
   /** Signs nothing: the member may have signed contracts for this step before a restart. */
   isQuiet: boolean;
-  /** The contracts that it is known to have signed before a restart. Their energy and sequences stay reserved. */
-  signed?: readonly Readonly<SignedContract>[] | undefined;
-  /** The negotiation ended before a restart, so it only follows those contracts. */
+  /** The negotiation ended before a restart, so it only follows the `signed` contracts. */
   isOver?: boolean | undefined;
   strategy: NegotiationStrategy;
   signer: ContractSigner;

@@ -1,14 +1,9 @@
 import { assert } from '../../../platform/util/errors.ts';
 import type { BaselineOutcome, BaselineStep } from '../baselines/baseline.ts';
-import type { CommunityStep } from '../kpi/community-step.ts';
+import type { CommunityStep, MemberStep } from './community-step.ts';
 
 /** Behind-the-meter flows: load + charged - PV - discharged is the member's net position. */
-export interface HouseholdFlows {
-  loadWh: number;
-  pvWh: number;
-  chargedWh: number;
-  dischargedWh: number;
-}
+export type HouseholdFlows = Pick<MemberStep, 'loadWh' | 'pvWh' | 'chargedWh' | 'dischargedWh'>;
 
 /**
  * Converts a baseline's outcome to a KPI step, delivered as planned. Local trades count as contracts or as auction

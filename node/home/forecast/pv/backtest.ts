@@ -1,6 +1,6 @@
 /** Backtest of PV forecasts over a past period, without look-ahead. */
 import { assert } from '../../../platform/util/errors.ts';
-import { createErrorBands, type ErrorBands } from './bands.ts';
+import { createErrorBands, type ErrorBands, type ForecastHour } from './bands.ts';
 import { createDayAhead, type WeatherOutlook } from './day-ahead.ts';
 import { clearSkyShares, DAY_HOURS, type PvHistory, type PvSite } from './history.ts';
 import { createHourAhead } from './hour-ahead.ts';
@@ -30,14 +30,8 @@ export interface BacktestOptions {
   readonly onDay?: ((phase: 'begin' | 'end') => void) | undefined;
 }
 
-export interface HourForecast {
+export interface HourForecast extends ForecastHour {
   readonly roof: number;
-  /** Hours since the history's start. */
-  readonly index: number;
-  /** Clear-sky output; 0 at night and for roofs without any output so far. */
-  readonly clear: number;
-  /** kW per kW peak, >= 0. */
-  readonly forecast: number;
   /** In the order of `shares`. */
   readonly quantiles: readonly number[];
 }

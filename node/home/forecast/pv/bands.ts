@@ -26,7 +26,9 @@ interface ScoredForecast {
 export interface ForecastHour {
   /** Hours since the history's start. */
   readonly index: number;
+  /** Clear-sky output; 0 at night and for roofs without any output so far. */
   readonly clear: number;
+  /** kW per kW peak, >= 0. */
   readonly forecast: number;
 }
 

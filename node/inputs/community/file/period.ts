@@ -3,16 +3,11 @@
 import { localDayStartUtcMs, nextDate } from '../../../platform/time/local-time.ts';
 import { offsetMsAt } from '../../../platform/time/time-zone.ts';
 import { DAY_MS, MINUTE_MS } from '../../../platform/util/time.ts';
+import type { StepGrid } from '../../meter-exports/resample.ts';
 import type { Period } from '../../meter-exports/series.ts';
 import type { KeyPath } from './issues.ts';
 import type { Warn } from './measurements.ts';
 import type { CommunitySource } from './read.ts';
-
-export interface StepGrid {
-  readonly startMs: number;
-  readonly stepMs: number;
-  readonly steps: number;
-}
 
 /** The time that one input covers. */
 export interface Coverage extends Period {

@@ -6,9 +6,9 @@ import type { HomeSeries } from '../../../home/household/model.ts';
 import { HOUR_MS } from '../../../platform/util/time.ts';
 import { readWeatherFile } from '../../feeds/weather/file.ts';
 import type { WeatherHour } from '../../feeds/weather/open-meteo.ts';
+import type { StepGrid } from '../../meter-exports/resample.ts';
 import { placeOf } from './homes.ts';
 import { readAt, type Warn } from './measurements.ts';
-import type { StepGrid } from './period.ts';
 import type { CommunitySource } from './read.ts';
 
 const MAX_CLEARNESS = 1.2;

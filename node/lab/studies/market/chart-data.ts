@@ -4,8 +4,6 @@ import { levyNanoEur, rewardsNanoEur, sharedEnergyWh } from '../../../chain/mark
 import { calendarMs, stepsPerDay } from '../../../chain/market/windows.ts';
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import { localeOf } from '../../../chain/protocol/locale.ts';
-import type { Preset } from '../../../chain/protocol/presets/interface.ts';
-import type { Genesis } from '../../../chain/protocol/types.ts';
 import { createBillTotals, type MemberBill } from '../../../home/analytics/kpi/bills.ts';
 import type { CommunityStep, MemberStep } from '../../../home/analytics/kpi/community-step.ts';
 import { policyTotal } from '../../../home/analytics/kpi/policy.ts';
@@ -21,6 +19,7 @@ import {
 } from '../../../outputs/reports/html/data.ts';
 import { meanBy } from '../../../platform/util/statistics.ts';
 import { sumBy } from '../../../platform/util/sums.ts';
+import type { StudiedCommunity } from './community.ts';
 import { raceForBlocks } from './mining.ts';
 import type { SettledStep } from './run.ts';
 
@@ -30,11 +29,7 @@ export interface ChartCollector {
 }
 
 /** The community, and the seed that it was drawn from. */
-export interface ChartSource {
-  readonly genesis: Genesis;
-  readonly preset: Preset;
-  readonly seed: string;
-}
+export type ChartSource = Pick<StudiedCommunity, 'genesis' | 'preset' | 'seed'>;
 
 export function createChartCollector({ genesis, preset, seed }: ChartSource): ChartCollector {
   const numbers = [...new Set(genesis.members.map(({ neighbourhood }) => neighbourhood))].sort(

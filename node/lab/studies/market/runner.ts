@@ -15,6 +15,7 @@ import type { Genesis, Payloads, TransactionBody } from '../../../chain/protocol
 import type { Regulator } from '../../../daemon/roles/policy/regulator.ts';
 import type { HomeEnergy } from '../../../home/agent/home-forecast.ts';
 import { MIN_ORDER_WH } from '../../../home/agent/interface.ts';
+import type { ReplayedBlock } from '../../../home/analytics/counterfactual/replay.ts';
 
 /** Blocks before step 0 whose order windows are open, and after the last step until it is settled. */
 export const BLOCKS_BEFORE = 2;
@@ -64,11 +65,8 @@ export interface Participants {
   readonly skipsMemberPredictions?: boolean | undefined;
 }
 
-export interface StudyBlock {
+export interface StudyBlock extends ReplayedBlock {
   readonly step: number;
-  readonly height: number;
-  readonly clockMs: number;
-  readonly author: number;
   /** Accepted transactions, in canonical order. */
   readonly bodies: readonly TransactionBody[];
   readonly refusals: readonly { body: TransactionBody; code: string }[];

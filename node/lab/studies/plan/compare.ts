@@ -5,13 +5,9 @@ import type { AloneMember, Evaluation } from './evaluate.ts';
 import { annuityFactor, cents, centsAddingUp, paybackYears, roundTo, YEAR_DAYS } from './finance.ts';
 import { ownerNotes, type Party } from './owners.ts';
 import { byCase } from './summary.ts';
-import type { PlanCases, PlanComparison, PlanOutcome, PlanStake } from './types.ts';
+import type { PlanCases, PlanComparison, PlanOutcome, PlanReport, PlanStake } from './types.ts';
 
-export interface Assumptions {
-  readonly days: number;
-  readonly discountPercent: number;
-  readonly co2KgPerKwh: number;
-}
+export type Assumptions = Readonly<Pick<PlanReport, 'days' | 'discountPercent' | 'co2KgPerKwh'>>;
 
 export interface Alternatives {
   readonly variant: Variant;

@@ -2,11 +2,10 @@
 import { circuitRelayServer, circuitRelayTransport, RELAY_V2_HOP_CODEC } from '@libp2p/circuit-relay-v2';
 import type { Connection, PeerId } from '@libp2p/interface';
 import { peerIdFromString } from '@libp2p/peer-id';
-import type { AddressBook } from '../addresses/address-book.ts';
 import { formatRelayedAddress } from '../addresses/addresses.ts';
 import { type ClientStore, getClientStore, repairRenewals } from '../internals/relay-stores.ts';
-import type { Admission } from '../membership/admission.ts';
-import type { Node, RelayModules } from '../node.ts';
+import type { RelayModules } from '../node.ts';
+import type { PeerParts } from '../parts.ts';
 import type { Settings } from '../settings.ts';
 import { asError, withDeadline } from '../transport/frames.ts';
 import { dialEntry } from './dial.ts';
@@ -35,11 +34,7 @@ export interface RelayClient {
   failure(): { count: number; error: string } | null;
 }
 
-interface ClientParts {
-  settings: Settings;
-  node: Node;
-  book: AddressBook;
-  admission: Admission;
+interface ClientParts extends Pick<PeerParts, 'settings' | 'node' | 'book' | 'admission'> {
   stopping: AbortSignal;
 }
 

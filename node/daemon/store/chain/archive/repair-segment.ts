@@ -25,7 +25,7 @@ import {
   Segment,
 } from './records.ts';
 
-interface Parts {
+export interface RepairParts {
   readonly archive: Archive;
   readonly chain: Chain;
   peers(): PeerRequest[];
@@ -62,7 +62,7 @@ export function checkSegment(store: Store, end: number): Damage | null {
 }
 
 /** Repairs from local records if possible, otherwise from peers. Returns false if neither is possible now. */
-export async function repairSegment(parts: Parts, end: number): Promise<boolean> {
+export async function repairSegment(parts: RepairParts, end: number): Promise<boolean> {
   if (await repairLocally(parts, end)) return true;
 
   for (const ask of parts.peers()) {
@@ -74,7 +74,7 @@ export async function repairSegment(parts: Parts, end: number): Promise<boolean>
 }
 
 /** The nearest block at or above a segment's end whose id is known. */
-function knownFrom({ archive, chain }: Parts, end: number): BlockRef {
+function knownFrom({ archive, chain }: RepairParts, end: number): BlockRef {
   for (let at = end; at < chain.archivedHeight(); at += SEGMENT_LENGTH) {
     const blocks = blocksOfSegment(archive.store, at);
     if (blocks !== undefined) return blocks.at(-1)!;
@@ -82,7 +82,7 @@ function knownFrom({ archive, chain }: Parts, end: number): BlockRef {
   return chain.mainChainAt(Math.max(end, chain.archivedHeight()))!;
 }
 
-async function repairLocally(parts: Parts, end: number): Promise<boolean> {
+async function repairLocally(parts: RepairParts, end: number): Promise<boolean> {
   const { archive } = parts;
   const { store, finality } = archive;
   try {
@@ -111,7 +111,7 @@ async function repairLocally(parts: Parts, end: number): Promise<boolean> {
 }
 
 /** Records are keyed by id, so a peer on another branch cannot replace a header of the main chain. */
-async function refetch(parts: Parts, ask: PeerRequest, end: number): Promise<void> {
+async function refetch(parts: RepairParts, ask: PeerRequest, end: number): Promise<void> {
   const { archive, chain } = parts;
   const upTo = knownFrom(parts, end).height;
   const first = ifReadable(() => archive.at(end - SEGMENT_LENGTH));

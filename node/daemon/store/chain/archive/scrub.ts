@@ -1,27 +1,22 @@
 /** Weekly, throttled scrub: reads the records that start-up skips and triggers the repair of corrupt ones. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Chain } from '../../../../chain/core/chain.ts';
 import type { Logger } from '../../../../platform/log/logger.ts';
 import { toHex } from '../../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../../platform/util/errors.ts';
 import type { ChainStore } from '../chain-store.ts';
 import type { PeerRequest } from '../peer-requests.ts';
 import type { Damage, DamageRecord } from '../stored-records.ts';
-import type { Archive } from './archive.ts';
 import { type BlockRef, SEGMENT_LENGTH, segmentEnd } from './records.ts';
-import { blocksOfSegment, checkSegment, repairSegment } from './repair-segment.ts';
+import { blocksOfSegment, checkSegment, type RepairParts, repairSegment } from './repair-segment.ts';
 
 /** Between segments: a million blocks take over an hour. */
 const PAUSE_MS = 250;
 const RETRY_MS = 10_000;
 const PASS_INTERVAL_MS = 7 * 24 * 3_600_000;
 
-export interface ScrubParts {
-  readonly archive: Archive;
-  readonly chain: Chain;
+export interface ScrubParts extends RepairParts {
   readonly store: ChainStore;
   readonly log: Logger;
-  peers(): PeerRequest[];
   /** Full nodes refetch blocks and regenerate receipts. An empty list resumes repairs that waited for a header. */
   onBodyDamage(found: Damage[]): void;
   /** Replaces `onBodyDamage` on a light node. Returns true if the block's record was repaired. */
