@@ -93,7 +93,10 @@ function reportLines(report: SwarmReport): string[] {
 
 export async function replay(args: ReplayArguments): Promise<void> {
   await installHasher();
-  const plan = /^\d{1,18}$/.test(args.plan) ? drawPlan(BigInt(args.plan), args) : readPlan(args.plan);
+  const { nodes, everything, pace, protocol } = args;
+  const plan = /^\d{1,18}$/.test(args.plan)
+    ? drawPlan(BigInt(args.plan), { nodes, everything, pace, protocol })
+    : readPlan(args.plan);
   const result = await runPlan(plan);
   printResult(args.json, result, () => resultLines(result));
   const [first] = result.violations;
