@@ -207,10 +207,7 @@ describe.runIf(findBrowser() !== null)('the dashboard', { timeout: LIMIT_MS }, (
 
   it('leads from the number of homes that are worse off to those homes', async () => {
     await openPage(page, url, 'live');
-    await page
-      .locator('.figure', { hasText: /^Members worse off/ })
-      .locator('a')
-      .click();
+    await page.getByRole('link', { name: 'Members worse off' }).click();
     const homes = page.getByRole('region', { name: 'Homes that are worse off' });
     await expect
       .poll(async () => (await homes.boundingBox())!.y)
