@@ -16,6 +16,9 @@ const AMOUNT_FLAG = /^ +(-\w, )?--(steps|seeds|markets|sweep|minimise|for|follow
 /** These need a running node, and wait for its answers. */
 const WAITING = [
   'chain blocks',
+  'market orders',
+  'logs',
+  'peers ban',
   'testnet advance',
   'testnet logs',
   'testnet report',
