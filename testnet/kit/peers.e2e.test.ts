@@ -55,9 +55,10 @@ it('bans a miner without losing its blocks or finality, and gives a copy the ban
   expect(await runPeers(light, 'unban', 'n03')).toMatch(/^Unbanned n03/);
   expect(readFile(net, 'n01', 'node.json')).toBe(settings);
 
-  // With three miners, no block is final without those of the banned one.
+  // With three miners, no block is final without those of the banned one. They take turns, because by chance a weak
+  // miner can go without a block for long.
   const { height } = await n01.call('chain_getInfo');
-  await net.advance({ blocks: 30 });
+  for (let turn = 0; turn < 18; turn++) await net.advance({ blocks: 1, by: [`n0${1 + (turn % 3)}`] });
   expect((await n01.call('chain_getInfo')).finalHeight).toBeGreaterThan(height);
   const { items } = await n01.call('chain_getBlocks', { limit: 20 });
   expect(items.map(({ author }) => author)).toContain(banned.member);
