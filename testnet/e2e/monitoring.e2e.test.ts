@@ -78,6 +78,10 @@ it.skipIf(!hasPrometheus)(
     await advanceUntil((list) => list.length === 2);
     await expect.poll(readAlerts, PATIENCE).toEqual(['p-0003', 'p-0004']);
 
+    // Its readings may have raised the alert already, before a scrape saw its silence.
+    const silence = `wattmesh_warning{code="MINERS_SILENT", job="${JOB}"} == 1`;
+    await expect.poll(() => ask(silence), PATIENCE).toHaveLength(1);
+
     const lines = {};
     for (const { title, query, legend } of listDashboardQueries(JOB)) {
       await expect.poll(() => ask(query), { message: query, ...PATIENCE }).not.toEqual([]);
