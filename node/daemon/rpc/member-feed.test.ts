@@ -42,10 +42,14 @@ it('queues nothing for a subscriber that stops reading, and sends it a snapshot 
   }
   socket.resume();
 
-  // Only what the kernel's buffers held arrives before it.
+  // Only what the kernel's buffers held arrives. They may take more at any moment, so a gap can be anywhere.
   await expect.poll(() => events().at(-1)?.data.version).toBe(CHANGES);
-  const { seq, dropped, data } = events().at(-1);
-  expect([data.snapshot, seq, dropped]).toEqual([true, CHANGES, CHANGES + 1 - events().length]);
+  const received = events().map(({ data }) => data);
+  const followsGap = received.map(({ version }, i) => i === 0 || version > received[i - 1].version + 1);
+  expect(received.map(({ snapshot }) => snapshot)).toEqual(followsGap);
+
+  const { seq, dropped } = events().at(-1);
+  expect([seq, dropped]).toEqual([CHANGES, CHANGES + 1 - received.length]);
   expect(dropped).toBeGreaterThan(CHANGES / 2);
 });
 
