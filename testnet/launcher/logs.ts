@@ -90,17 +90,26 @@ export async function readNodeLog(
 ): Promise<void> {
   const { log, previousLog } = dataFolder(dataDir);
   const reader = createLineReader(log);
-  const parse = (texts: string[]): LogLine[] =>
-    texts
-      .map((text) => parseLogLine(basename(dataDir), text))
-      .filter((line) => matchesFilter(line, options.filter));
+
+  // A full log has 200 000 lines, so only as many are parsed as are shown.
+  const parseLast = (texts: string[], count: number): LogLine[] => {
+    const lines: LogLine[] = [];
+    while (texts.length > 0 && lines.length < count) {
+      const line = parseLogLine(basename(dataDir), texts.pop()!);
+      if (matchesFilter(line, options.filter)) lines.push(line);
+    }
+    return lines.reverse();
+  };
 
   let isFirst = true;
   const collect = (): LogLine[] => {
-    const lines = parse(reader.read());
-    const needsOlder = isFirst && (options.tail < 0 || lines.length < options.tail);
+    if (!isFirst) return parseLast(reader.read(), Infinity);
     isFirst = false;
-    return needsOlder ? [...parse(createLineReader(previousLog).read()), ...lines] : lines;
+
+    const count = options.tail < 0 ? Infinity : options.tail;
+    const lines = parseLast(reader.read(), count);
+    const older = lines.length < count ? createLineReader(previousLog).read() : [];
+    return [...parseLast(older, count - lines.length), ...lines];
   };
 
   await printLines(collect, options, print);
