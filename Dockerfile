@@ -2,7 +2,7 @@
 # Wattmesh node image. Build: docker build -t wattmesh .    Use: docs/guides/deployment.md
 # Contains only Node.js, the bundles and native packages; runs as an unprivileged user.
 
-FROM node:24-slim AS build
+FROM node:26-slim AS build
 WORKDIR /src
 COPY package.json package-lock.json .npmrc ./
 # Install scripts are disabled: native packages ship prebuilt binaries.
@@ -10,7 +10,7 @@ RUN --mount=type=cache,target=/root/.npm npm ci --ignore-scripts
 COPY . .
 RUN node scripts/image-files.mjs /image && chmod -R a+rX /image
 
-FROM node:24-slim
+FROM node:26-slim
 LABEL org.opencontainers.image.title="wattmesh" \
       org.opencontainers.image.description="A peer-to-peer node for energy communities" \
       org.opencontainers.image.licenses="Apache-2.0"

@@ -44,13 +44,7 @@ const SHARED_MODULES = {
 };
 
 /** Fast tests end before most optimising and collecting pays off. These V8 flags save about 8% of their CPU time. */
-const SHORT_RUN_FLAGS = [
-  '--initial-old-space-size=512',
-  '--no-flush-bytecode',
-  '--single-threaded-gc',
-  // Later versions lack this flag.
-  ...(process.version.startsWith('v20.') ? ['--interrupt-budget=500000'] : []),
-];
+const SHORT_RUN_FLAGS = ['--initial-old-space-size=512', '--no-flush-bytecode', '--single-threaded-gc'];
 
 /** The projects of `npm test`. The console writes straight to the standard streams, where stray output is noticed. */
 const FAST = {
@@ -119,10 +113,8 @@ export default defineConfig({
   test: {
     maxWorkers: 2,
     // Keeps transformed sources between runs, by their content.
-    experimental: {
-      fsModuleCache: true,
-      fsModuleCachePath: process.env.WATTMESH_TEST_CACHE ?? fromRoot('node_modules/.vite/modules'),
-    },
+    fsModuleCache: true,
+    fsModuleCachePath: process.env.WATTMESH_TEST_CACHE ?? fromRoot('node_modules/.vite/modules'),
     // As in the bundles. yargs lays out help for every command that it runs, which took up to half of a command's test.
     alias: { 'string-width': fromRoot('node/cli/help-width.ts') },
     server: { deps: { inline: [/node_modules\/(yargs\/(index|lib)|cliui\/index|wrap-ansi\/)/] } },

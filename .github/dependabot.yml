@@ -22,13 +22,9 @@ updates:
         patterns: ['*libp2p*', '@multiformats/*']
       others:
         update-types: [minor, patch]
-    # Their next major versions are for Node 22 or newer.
+    # The types follow the oldest supported Node.js.
     ignore:
       - dependency-name: '@types/node'
-        update-types: ['version-update:semver-major']
-      - dependency-name: '*vitest*'
-        update-types: ['version-update:semver-major']
-      - dependency-name: p-retry
         update-types: ['version-update:semver-major']
 
   - package-ecosystem: github-actions

@@ -9,14 +9,9 @@ import { fileURLToPath } from 'node:url';
 export const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 const WATCH_EVERY_MS = 1000;
 
-const BUILD_SCRIPTS = [
-  'build',
-  'build-sources',
-  'bundle-plugins',
-  'checkout-files',
-  'licences',
-  'shared-shapes',
-].map((name) => `scripts/${name}.mjs`);
+const BUILD_SCRIPTS = ['build', 'build-sources', 'bundle-plugins', 'checkout-files', 'licences'].map(
+  (name) => `scripts/${name}.mjs`,
+);
 /** Every bundle depends on these. */
 export const BUILD_INPUTS = ['package.json', 'package-lock.json', ...BUILD_SCRIPTS];
 

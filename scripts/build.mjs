@@ -33,7 +33,6 @@ import {
 } from './bundle-plugins.mjs';
 import { listCheckoutFiles } from './checkout-files.mjs';
 import { licencesText, packageOf } from './licences.mjs';
-import { sharedShapes } from './shared-shapes.mjs';
 
 export { ROOT };
 export const DIST = join(ROOT, 'dist');
@@ -97,7 +96,7 @@ export const bundleOptions = {
   bundle: true,
   platform: 'node',
   format: 'esm',
-  target: 'node20.19',
+  target: 'node26',
   external: NATIVE,
   banner: { js: BANNER },
   define: {
@@ -125,7 +124,7 @@ const cachedOptions = {
   lineLimit: 500,
   alias: { 'string-width': './node/cli/help-width.ts' },
   supported: { 'dynamic-import': false },
-  plugins: [...CACHED_PLUGINS, sharedShapes],
+  plugins: CACHED_PLUGINS,
 };
 
 /**
@@ -144,7 +143,6 @@ async function bundle(name, entry, options) {
     chunkNames: 'part-[hash]',
     write: false,
     metafile: true,
-    plugins: [sharedShapes],
     ...options,
   });
   return {

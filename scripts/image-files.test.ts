@@ -59,8 +59,8 @@ describe('the container image files', () => {
   it('are packaged by an unprivileged Dockerfile', () => {
     const lines = read('Dockerfile').split('\n');
     const stages = lines.filter((line) => line.startsWith('FROM '));
-    expect(stages).toEqual(['FROM node:24-slim AS build', 'FROM node:24-slim']);
-    const last = lines.slice(lines.lastIndexOf('FROM node:24-slim'));
+    expect(stages).toEqual(['FROM node:26-slim AS build', 'FROM node:26-slim']);
+    const last = lines.slice(lines.lastIndexOf('FROM node:26-slim'));
     const at = (start: string) => last.findIndex((line) => line.startsWith(start));
     expect(at('USER node')).toBeGreaterThan(at('COPY --from=build'));
     expect(at('HEALTHCHECK')).toBeGreaterThan(0);

@@ -7,12 +7,9 @@
  */
 import { existsSync } from 'node:fs';
 
-const [major, minor] = process.versions.node.split('.').map(Number);
-const supported = major > 20 || (major === 20 && minor >= 19);
-
-if (!supported) {
+if (Number.parseInt(process.versions.node, 10) < 26) {
   process.stderr.write(
-    `error: wattmesh needs Node.js 20.19 or newer, this is ${process.versions.node} (NODE_TOO_OLD)\nInstall it: https://nodejs.org\n`,
+    `error: wattmesh needs Node.js 26 or newer, this is ${process.versions.node} (NODE_TOO_OLD)\nInstall it: https://nodejs.org\n`,
   );
   process.exitCode = 1;
 } else {

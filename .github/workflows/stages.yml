@@ -46,7 +46,7 @@ jobs:
     # As root on Debian, .ci/run installs the programs that its tests use. --init reaps the nodes that tests orphan.
     # These stages create network namespaces.
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --init ${{ contains(fromJSON('["real-time", "p2p", "chaos", "home-assistant"]'), matrix.stage) && '--privileged' || '' }}
     steps:
       - uses: actions/checkout@v7
@@ -54,7 +54,7 @@ jobs:
           persist-credentials: false
       # The checkout belongs to the runner's user, and git runs as root.
       - run: git config --global --add safe.directory '*'
-      # With micromamba, `tools` installs Node 24, Helm, Prometheus, Ruff and mypy.
+      # With micromamba, `tools` installs Helm, Prometheus, Ruff and mypy.
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none

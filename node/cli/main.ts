@@ -1,5 +1,4 @@
 /** CLI entry point: parses the arguments, runs one command and maps the outcome to an exit code. */
-import '../platform/util/polyfill.ts';
 import { isLackOfSpace } from '../platform/files/no-space.ts';
 import { asPathError } from '../platform/files/path-errors.ts';
 import { completeShortWrites } from '../platform/files/redirected-output.ts';

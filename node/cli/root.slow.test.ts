@@ -32,36 +32,24 @@ function plantLink(target: string, path: string): void {
   fs.lchownSync(path, USER, USER);
 }
 
-/** As Node.js 20 does where it may use io_uring. */
-function refuseOtherIds(code = 'ERR_INVALID_STATE'): void {
+/** As the system does in a container without capabilities. */
+function refuseOtherIds(): void {
   vi.spyOn(process, 'setgroups').mockImplementation(() => {
-    throw Object.assign(new Error('setgroups() disabled'), { code });
+    throw Object.assign(new Error('setgroups() disabled'), { code: 'EPERM' });
   });
 }
 
 const IS_ROOT = process.getuid?.() === 0;
 
-/** Debian 13's Node.js refuses by itself, and so does any Node.js 20 with UV_USE_IO_URING=1. */
-function isRefusedByNode(): boolean {
-  try {
-    process.setgroups(process.getgroups());
-    return false;
-  } catch (error) {
-    if (error.code !== 'ERR_INVALID_STATE') throw error;
-    return true;
-  }
-}
-
-const IS_REFUSED = IS_ROOT && isRefusedByNode();
 /** By whether root can take that user's ids. */
-const RUNS = IS_REFUSED ? [false] : [true, false];
+const RUNS = [true, false];
 
 describe.runIf(IS_ROOT).each(RUNS)(
   "root in another user's data folder (needs root); acting: %s",
   (canAct) => {
     beforeEach(() => {
       enterSandbox();
-      if (!canAct && !IS_REFUSED) refuseOtherIds();
+      if (!canAct) refuseOtherIds();
       fs.chmodSync('.', 0o755);
       createFolder('node');
       writeFiles({ password: 'a password that only root can read' });
@@ -149,7 +137,7 @@ describe.runIf(IS_ROOT).each(RUNS)(
     });
 
     it('writes for that user where it may change its user but not its groups', async () => {
-      refuseOtherIds('EPERM');
+      refuseOtherIds();
 
       expect(await succeed('init --data-dir node')).toBe('');
       expect(listOwners('node')).toEqual([`${USER}:${USER}`]);

@@ -15,7 +15,7 @@ import { shellWord } from '../../node/platform/util/shell-word.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
 
-/** Debian 13, the first whose Node.js is new enough. */
+/** Debian 13, for QEMU and the C library. */
 const SUITE = 'trixie';
 const KEYRING = '/usr/share/keyrings/debian-archive-keyring.gpg';
 /** The core of a Raspberry Pi 4. */
@@ -71,7 +71,7 @@ function unpackPackages(target: string, architecture: string, packages: readonly
   rmSync(apt, { recursive: true });
 }
 
-/** Returns the path of a script that runs Debian's arm64 Node.js under QEMU. An earlier installation is reused. */
+/** Returns the path of a script that runs an arm64 Node.js under QEMU. An earlier installation is reused. */
 export function installNode(folder: string): string {
   const node = join(folder, 'node');
   if (existsSync(node)) return node;
@@ -80,15 +80,20 @@ export function installNode(folder: string): string {
 
   const [system, qemu] = [join(folder, 'system'), join(folder, 'qemu')];
   unpackPackages(qemu, 'amd64', ['qemu-user']);
-  unpackPackages(system, 'arm64', ['nodejs', 'libatomic1']);
+  unpackPackages(system, 'arm64', ['libc6', 'libstdc++6', 'libatomic1']);
   symlinkSync('usr/lib', join(system, 'lib'));
+
+  // Debian's Node.js is too old.
+  const prefix = join(folder, 'nodejs');
+  const source = ['--override-channels', '--channel', 'conda-forge', '--platform', 'linux-aarch64'];
+  run('micromamba', ['create', '--yes', '--prefix', prefix, ...source, 'nodejs=26']);
 
   // The kernel cannot run an Arm program, so child processes must start through the script too.
   const preload = join(folder, 'exec-path.cjs');
   writeFileSync(preload, `process.execPath = ${JSON.stringify(node)};\n`);
 
   const emulator = [join(qemu, 'usr/bin/qemu-aarch64'), '-cpu', CPU, '-L', system];
-  const command = [...emulator, join(system, 'usr/bin/node'), '--require', preload].map(shellWord).join(' ');
+  const command = [...emulator, join(prefix, 'bin/node'), '--require', preload].map(shellWord).join(' ');
   writeFileSync(node, `#!/bin/sh\nexec ${command} "$@"\n`, { mode: 0o755 });
   return node;
 }

@@ -150,7 +150,7 @@ async function submitAll(
 /** Transactions in the blocks after a height. */
 async function includedAfter({ client }: MinerNode, height: number): Promise<number> {
   let count = 0;
-  for (let from: number | null = height + 1; from !== null; ) {
+  for (let from: number | null = height + 1; from !== null;) {
     const page: Result<'chain_getBlocks'> = await client.call('chain_getBlocks', {
       from,
       limit: 100,

@@ -1,9 +1,9 @@
 /** Generates the reference pages in docs/reference from the code. */
-import { communityJsonSchema } from '../../node/inputs/community/file/schema.ts';
-import '../../node/platform/util/polyfill.ts';
+
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
+import { communityJsonSchema } from '../../node/inputs/community/file/schema.ts';
 import { cliPage } from './cli.ts';
 import { renderCommunityKeys } from './community.ts';
 import { configPage } from './config.ts';

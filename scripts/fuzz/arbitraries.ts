@@ -1,5 +1,5 @@
 /** fast-check arbitraries for any SSZ type, derived from the type's shape. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { ValueProperty } from './interface.ts';
 import { kindOf, type Shape } from './plain-ssz.ts';
 
@@ -48,11 +48,11 @@ export function arbitraryOf(shape: Shape): fc.Arbitrary<unknown> {
 export function propertyOf<T>(arbitrary: fc.Arbitrary<T>, check: (value: T) => void): ValueProperty {
   const property = fc.property(arbitrary, check);
   return {
-    check(seed, numRuns) {
-      const result = fc.check(property, { seed, numRuns });
-      if (!result.failed) return null;
-      const why = result.errorInstance instanceof Error ? result.errorInstance.message : 'property failed';
-      return `${why}\ncounterexample ${fc.stringify(result.counterexample).slice(0, MAX_WORDS)}`;
-    },
+    check: (seed, numRuns) =>
+      fc.assert(property, { seed, numRuns }).then(
+        () => null,
+        ({ cause, message }: Error) => `${(cause as Error | undefined)?.message}
+${message.slice(0, MAX_WORDS)}`,
+      ),
   };
 }

@@ -1,6 +1,6 @@
 /** Batched hashing gives the SSZ library's roots, for random values of every protocol type and under each hasher. */
 import { CompositeType } from '@chainsafe/ssz';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { computeRoot, computeRoots, hashTree } from '../../node/chain/protocol/batched-roots.ts';
 import * as receipts from '../../node/chain/protocol/receipts.ts';
@@ -19,7 +19,7 @@ it.each(['as-sha256', undefined] as const)('agrees with the library (hasher: %s)
   expect(TYPES.length).toBeGreaterThan(40);
 
   for (const [name, type] of TYPES) {
-    const values = fc.sample(arbitraryOf(type), { seed: 1, numRuns: name.endsWith('State') ? 1 : 9 });
+    const values = await fc.sample(arbitraryOf(type), { seed: 1, numRuns: name.endsWith('State') ? 1 : 9 });
     const expected = values.map((value) => type.hashTreeRoot(value));
     expect(computeRoots(type, values), name).toEqual(expected);
     expect(
@@ -31,7 +31,7 @@ it.each(['as-sha256', undefined] as const)('agrees with the library (hasher: %s)
   for (const length of [0, 1, 2, 3, 63, 64, 65, 1025]) {
     const value = {
       ...Receipts.defaultValue(),
-      trades: fc.sample(arbitraryOf(Trade), { seed: 2, numRuns: length }),
+      trades: await fc.sample(arbitraryOf(Trade), { seed: 2, numRuns: length }),
     };
     expect(computeRoot(Receipts, value)).toEqual(Receipts.hashTreeRoot(value));
   }

@@ -61,14 +61,14 @@ describe('the engine', () => {
       seed: 1n,
       corpus: [],
     });
-    const [finding] = fuzzer.checkProperty(7);
+    const [finding] = await fuzzer.checkProperty(7);
     expect(finding).toMatchObject({ kind: 'property', seed: 7, message: expect.stringContaining('[1000]') });
-    expect(fuzzer.checkProperty(finding!.seed!)).toEqual([finding]);
+    expect(await fuzzer.checkProperty(finding!.seed!)).toEqual([finding]);
     const sound = await createFuzzer(PLANTED.find(({ name }) => name === 'planted-slow')!, {
       seed: 1n,
       corpus: [],
     });
-    expect(sound.checkProperty(7)).toEqual([]);
+    expect(await sound.checkProperty(7)).toEqual([]);
   });
 
   it('generates the same inputs for the same seed, and different ones for another', async () => {

@@ -20,7 +20,7 @@ export interface Fuzzer {
   /** Runs mutated inputs; stops at the first finding. */
   run(count: number): Promise<Finding[]>;
   /** Checks the target's property, if it has one. */
-  checkProperty(seed: number, runs?: number): Finding[];
+  checkProperty(seed: number, runs?: number): Promise<Finding[]>;
   /** Checks a single input; null if all invariants hold. */
   evaluate(input: Uint8Array): Promise<Finding | null>;
   /** A shorter input that fails in the same way. */
@@ -130,10 +130,10 @@ export async function createFuzzer(
       }
       return [];
     },
-    checkProperty(propertySeed, count = PROPERTY_RUNS) {
+    async checkProperty(propertySeed, count = PROPERTY_RUNS) {
       if (open.property === undefined) return [];
       runs += count;
-      const message = open.property.check(propertySeed, count);
+      const message = await open.property.check(propertySeed, count);
       if (message === null) return [];
       return [{ target: target.name, kind: 'property', message, input: null, seed: propertySeed }];
     },

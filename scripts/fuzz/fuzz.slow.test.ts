@@ -36,7 +36,7 @@ describe('fuzz targets', () => {
         const findings: Finding[] = [
           ...(await fuzzer.replay()),
           ...(await fuzzer.run(target.briefRuns)),
-          ...fuzzer.checkProperty(Number(SEED)),
+          ...(await fuzzer.checkProperty(Number(SEED))),
         ];
         expect(findings.map(({ kind, message, seed }) => ({ kind, message, seed }))).toEqual([]);
         const reached = [...fuzzer.outcomes().keys()];

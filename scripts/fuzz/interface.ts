@@ -5,7 +5,7 @@ import { hasCode } from '../../node/platform/util/errors.ts';
 /** A property over valid values, checked by fast-check, which also shrinks counterexamples. */
 export interface ValueProperty {
   /** Checks `runs` values from a seed. Returns a description of the failure, or null. */
-  check(seed: number, runs: number): string | null;
+  check(seed: number, runs: number): Promise<string | null>;
 }
 
 /** A target whose fixtures are set up. */

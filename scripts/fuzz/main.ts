@@ -1,5 +1,4 @@
 /** Runs fuzz targets in a supervised thread. Hangs, out-of-memory errors and crashes also count as findings. */
-import '../../node/platform/util/polyfill.ts';
 import { fileURLToPath } from 'node:url';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
 import { parseArguments } from '../arguments.mjs';
@@ -135,7 +134,7 @@ async function repeat(target: Target, options: FuzzOptions): Promise<number> {
   try {
     const finding =
       options.input === ''
-        ? (fuzzer.checkProperty(Number(options.property), 20)[0] ?? null)
+        ? ((await fuzzer.checkProperty(Number(options.property), 20))[0] ?? null)
         : await fuzzer.evaluate(readInput(options.input));
     const outcomes = [...fuzzer.outcomes().keys()].join(' ');
     const line = finding === null ? `holds: ${outcomes}` : `${finding.kind}: ${finding.message}`;

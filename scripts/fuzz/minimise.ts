@@ -22,7 +22,7 @@ export async function minimise(
     return true;
   };
   for (let size = Math.ceil(best.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
-    for (let at = 0; at < best.length && goesOn(); ) {
+    for (let at = 0; at < best.length && goesOn();) {
       const shorter = concatBytes(best.subarray(0, at), best.subarray(at + size));
       if (!(await accept(shorter))) at += size;
     }

@@ -1,5 +1,5 @@
 /** Targets with planted faults, each triggered by one byte, for testing the engine and the runner. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { propertyOf } from './arbitraries.ts';
 import { bytesOfTexts, invariant, type Target } from './interface.ts';
 

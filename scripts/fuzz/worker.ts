@@ -60,7 +60,7 @@ async function runTarget(name: string, job: Job, post: PostMessage): Promise<voi
   await take(await fuzzer.replay());
   for (let slice = 0; performance.now() - startedMs < job.millisPerTarget; slice++) {
     await take(await fuzzer.run(SLICE));
-    if (slice % PROPERTY_EVERY === 0) await take(fuzzer.checkProperty((Number(job.seed) + slice) | 0));
+    if (slice % PROPERTY_EVERY === 0) await take(await fuzzer.checkProperty((Number(job.seed) + slice) | 0));
     if (reported.size >= MAX_FINDINGS) break;
   }
   const seconds = (performance.now() - startedMs) / 1000;

@@ -1,7 +1,6 @@
 /** Setup that runs before every test file. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect } from 'vitest';
-import '../../node/platform/util/polyfill.ts';
 import { installHasher } from '../../node/platform/crypto/hasher.ts';
 
 /**

@@ -31,7 +31,7 @@ function run(program: string, args: string[], options: SpawnSyncOptions = {}): v
 function installNode(folder: string): string {
   const node = join(folder, 'node.exe');
   const source = ['--override-channels', '--channel', 'conda-forge', '--platform', 'win-64'];
-  if (!existsSync(node)) run('micromamba', ['create', '--yes', '--prefix', folder, ...source, 'nodejs=22']);
+  if (!existsSync(node)) run('micromamba', ['create', '--yes', '--prefix', folder, ...source, 'nodejs=26']);
   return node;
 }
 

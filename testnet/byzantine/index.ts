@@ -1,5 +1,4 @@
 /** A hostile peer that runs attacks in sequence and evaluates each over RPC. */
-import '../../node/platform/util/polyfill.ts';
 import { isIPv4 } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { setHasher } from '@chainsafe/persistent-merkle-tree';

@@ -1,5 +1,4 @@
 /** A scripted libp2p peer that bypasses the library's gossip implementation. */
-import '../../node/platform/util/polyfill.ts';
 import { noise } from '@chainsafe/libp2p-noise';
 import { identify } from '@libp2p/identify';
 import type { Connection, Libp2p, Stream } from '@libp2p/interface';

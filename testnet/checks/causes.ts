@@ -8,7 +8,6 @@ import { listOracles, type ManifestNode } from '../../node/inputs/community/mani
 import type { BlockSeen } from '../../node/outputs/reports/chain/collect.ts';
 import { countCauses, type Sent } from '../../node/outputs/reports/chain/lost.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
-import { groupBy } from '../../node/platform/util/maps.ts';
 import type { Evidence } from './evidence.ts';
 import { listActivities } from './records.ts';
 
@@ -254,7 +253,7 @@ export function findUnproven(attempts: readonly Attempt[]): string | false {
   const hasArrived = ({ excuse }: Attempt): boolean => excuse === null;
   const hindered = attempts.filter(({ excuse }) => excuse?.isTotal === false);
 
-  for (const [group, own] of groupBy(attempts, (attempt) => attempt.group)) {
+  for (const [group, own] of Map.groupBy(attempts, (attempt) => attempt.group)) {
     const arrived = own.filter(hasArrived);
     const delayed = own.filter(({ excuse }) => excuse?.isLasting && !excuse.isTotal);
     if (arrived.some(({ step }) => delayed.every((lost) => lost.step < step))) continue;

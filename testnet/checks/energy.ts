@@ -5,7 +5,6 @@ import type { Findings } from '../../node/outputs/reports/chain/check.ts';
 import type { Settlement } from '../../node/outputs/reports/chain/collect.ts';
 import { groupByStep } from '../../node/outputs/reports/chain/steps.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
-import { groupBy } from '../../node/platform/util/maps.ts';
 import { blame, isReadOnTime, type MarketEvidence } from './causes.ts';
 import { findExcuse } from './delivery.ts';
 import { combineFlows, listSimulatedHomes, type NodeRecord } from './records.ts';
@@ -25,7 +24,7 @@ interface Home extends Pick<NodeRecord, 'node' | 'deliveries'> {
 /** Lists the simulated homes, also stopped ones, whose counters the meters keep. */
 function listHomes({ nodes, absent, data }: MarketEvidence): Home[] {
   const read = data.settlements.filter(({ substituted }) => !substituted);
-  const byMember = groupBy(read, ({ member }) => member);
+  const byMember = Map.groupBy(read, ({ member }) => member);
 
   return [...nodes, ...absent.map(({ node }) => ({ node, deliveries: [] }))].flatMap((record) =>
     [...listSimulatedHomes([record])].map((member) => ({

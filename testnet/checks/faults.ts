@@ -3,7 +3,6 @@ import { readingWindow } from '../../node/chain/market/windows.ts';
 import { METERS } from '../../node/inputs/community/folder.ts';
 import type { RunFaults } from '../../node/outputs/reports/chain/faults.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
-import { groupBy } from '../../node/platform/util/maps.ts';
 import type { MarketEvidence, NodeDisturbance } from './causes.ts';
 import type { FinalityEvidence } from './finality.ts';
 import { listEstimateCauses } from './readings.ts';
@@ -61,7 +60,7 @@ function listObserved(evidence: MarketEvidence, finality: FinalityEvidence | nul
 }
 
 export function summariseFaults(evidence: MarketEvidence, finality: FinalityEvidence | null): RunFaults {
-  const byCause = groupBy(listEstimateCauses(evidence), (cause) => cause);
+  const byCause = Map.groupBy(listEstimateCauses(evidence), (cause) => cause);
 
   return {
     observed: listObserved(evidence, finality),

@@ -2,7 +2,6 @@
 import { orderWindow, readingWindow } from '../../node/chain/market/windows.ts';
 import type { Findings } from '../../node/outputs/reports/chain/check.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
-import { groupBy } from '../../node/platform/util/maps.ts';
 import { isMemberIn, listDuring, type MarketEvidence } from './causes.ts';
 import { type HomeStep, listHomeSteps } from './intents.ts';
 
@@ -31,7 +30,7 @@ export function auditLearning(evidence: MarketEvidence): Findings {
       (home.hasLearnt || !wasDisturbed(evidence, home)),
   );
 
-  const homes = groupBy(due, ({ node }) => node.name);
+  const homes = Map.groupBy(due, ({ node }) => node.name);
   const idle = [...homes].flatMap(([name, own]) => {
     const missed = own.filter(({ hasLearnt }) => !hasLearnt).length;
     return missed >= LEAST_MISSED && 2 * missed > own.length ? name : [];

@@ -180,10 +180,10 @@ it.each(MISTAKES)(
 );
 
 it('old Node', async () => {
-  const older = 'Object.defineProperty(process.versions, "node", { value: "18.20.4" })';
+  const older = 'Object.defineProperty(process.versions, "node", { value: "24.16.0" })';
   const { code, text } = await run(['status'], ['--import', `data:text/javascript,${older}`]);
   expect(code).toBe(1);
   expect(text).toBe(
-    'error: wattmesh needs Node.js 20.19 or newer, this is 18.20.4 (NODE_TOO_OLD)\nInstall it: https://nodejs.org\n',
+    'error: wattmesh needs Node.js 26 or newer, this is 24.16.0 (NODE_TOO_OLD)\nInstall it: https://nodejs.org\n',
   );
 });

@@ -1,5 +1,4 @@
 /** Starts, saves and closes the network of `startTestnet`. */
-import '../../node/platform/util/polyfill.ts';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -45,9 +45,6 @@ const ARGUMENTS: Record<Exclude<NetMethod, 'close'>, number> = {
   save: 1,
 };
 
-/** A sandbox on Node.js 20 may lack the symbol. */
-const DISPOSE: typeof Symbol.asyncDispose = Symbol.asyncDispose ?? Symbol.for('nodejs.asyncDispose');
-
 interface Owner {
   ask<T>(operation: Operation, ...args: unknown[]): Promise<T>;
   /** The listener of each subscription, by its number. */
@@ -102,7 +99,7 @@ function startOwner(signal: AbortSignal | undefined): Owner {
   const abort = (): void => worker.postMessage('abort');
   signal?.addEventListener('abort', abort);
 
-  worker.on('error', (error) => {
+  worker.on('error', (error: Error) => {
     crash = error;
   });
   worker.on('exit', () => {
@@ -211,6 +208,6 @@ export async function startRemote(options: TestnetOptions): Promise<Testnet> {
     nodes: nodes.map(({ node, url }) => ({ name: node, url, dataDir: nodeFolder(dir, node) })),
     node: (name) => openNode(owner, dir, findNode([...nodes, ...listAdded(dir, nodes)], name)),
     close,
-    [DISPOSE]: close,
+    [Symbol.asyncDispose]: close,
   };
 }

@@ -28,7 +28,7 @@ export async function hasSettled(genesis: Genesis, tip: Tip, step: number): Prom
 async function findFinalSettlement(call: RpcCall, genesis: Genesis, step: number): Promise<number | null> {
   const final = await call('chain_getBlock', { height: 'final' });
 
-  for (let block = final; block.marketClockMs >= readingWindow(genesis, step).untilMs; ) {
+  for (let block = final; block.marketClockMs >= readingWindow(genesis, step).untilMs;) {
     const { settlements = [], emptyRanges = [] } = block.receipts ?? {};
     if (settlements.some((line) => line.step >= step) || emptyRanges.some(({ endStep }) => endStep > step))
       return final.height;

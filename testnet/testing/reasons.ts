@@ -1,6 +1,5 @@
 /** Checks the rows of a run's `decisions.csv` against its other files, and against what each home did next. */
 
-import { groupBy } from '../../node/platform/util/maps.ts';
 import { sumBy } from '../../node/platform/util/sums.ts';
 
 type Row = Record<string, string>;
@@ -158,7 +157,7 @@ function auditRow(row: Row, facts: Facts): string[] {
 
 /** Lists the false statements of a run with the default strategy and netting, each beginning with the name of its claim. */
 export function auditReasons(decisions: readonly Row[], prosumerStats: readonly Row[]): string[] {
-  const rowsByHome = groupBy(decisions, ({ home, step }) => `${home} in step ${step}`);
+  const rowsByHome = Map.groupBy(decisions, ({ home, step }) => `${home} in step ${step}`);
 
   return prosumerStats.flatMap((stats) => {
     const where = `${stats.id} in step ${stats.step}`;

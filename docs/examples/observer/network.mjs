@@ -12,13 +12,6 @@ import { createLibp2p } from 'libp2p';
 
 const EMPTY = new Uint8Array();
 
-// libp2p needs this function, which Node.js 20 lacks.
-Promise.withResolvers ??= () => {
-  const parts = {};
-  parts.promise = new Promise((resolve, reject) => Object.assign(parts, { resolve, reject }));
-  return parts;
-};
-
 function createPeer() {
   const msgIdFn = ({ topic, data }) => createHash('sha256').update(topic).update('\0').update(data).digest();
 

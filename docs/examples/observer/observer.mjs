@@ -77,7 +77,7 @@ function reportBlock({ signedHeader, knownIds = [], transactions }, note = '') {
 /** A node does not forward a block that it got by sync, so gossip has gaps, which may hold our bids. */
 async function fetchMissedBlocks(chain, network, newestId) {
   const missed = [];
-  for (let id = newestId; !handled.has(toHex(id)); ) {
+  for (let id = newestId; !handled.has(toHex(id));) {
     const body = chain.headers.get(toHex(id));
     if (!body?.parent) break;
 

@@ -2,17 +2,7 @@
 
 /** A share is 1 for the whole; a ratio has no upper bound. */
 export type FigureUnit =
-  | 'count'
-  | 'Wh'
-  | 'nanoEUR'
-  | 'microEUR/kWh'
-  | 'share'
-  | 'ratio'
-  | '1/kWh'
-  | 'B/kWh'
-  | 's/kWh'
-  | 'B'
-  | 'ms';
+  'count' | 'Wh' | 'nanoEUR' | 'microEUR/kWh' | 'share' | 'ratio' | '1/kWh' | 'B/kWh' | 's/kWh' | 'B' | 'ms';
 
 export interface FigureDefinition {
   /** As it stands inside a sentence. No two figures have the same name. */

@@ -1,5 +1,5 @@
 /** The joint gain of members 0 and 1 from announced rates, under the chain's settlement function. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { DEFAULT_WEAR_MICRO_EUR_PER_KWH } from '../../home/household/battery.ts';
 import { flatTariff } from '../market/sharing/testing/community.ts';
@@ -62,19 +62,19 @@ function incomeOfPair(given, { cycles = false, trades = false, ownWh = 0 }) {
   return -owedNanoEur(settlement.of(0), 'community') - owedNanoEur(settlement.of(1), 'community');
 }
 
-it('cycling batteries earns less than their wear, with reward, bonuses and incentive together', () => {
+it('cycling batteries earns less than their wear, with reward, bonuses and incentive together', async () => {
   const property = fc.property(cases, fc.boolean(), (given, trades) => {
     const wearNanoEur = BigInt(2 * given.energyWh * DEFAULT_WEAR_MICRO_EUR_PER_KWH);
     expect(incomeOfPair(given, { cycles: true, trades })).toBeLessThan(wearNanoEur);
   });
-  fc.assert(property, { seed: 7, numRuns: 1000 });
+  await fc.assert(property, { seed: 7, numRuns: 1000 });
 });
 
-it('trading back and forth gains nothing', () => {
+it('trading back and forth gains nothing', async () => {
   const property = fc.property(cases, flow, (given, ownWh) => {
     const gain = incomeOfPair(given, { trades: true, ownWh }) - incomeOfPair(given, { ownWh });
     // Each of the four lines may round by 1 Wh.
     expect(gain).toBeLessThanOrEqual(4n * 130_000n);
   });
-  fc.assert(property, { seed: 7, numRuns: 1000 });
+  await fc.assert(property, { seed: 7, numRuns: 1000 });
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { encodeConflicts, NO_CONFLICTS, type SignedAgainst, VOTE_WINDOW, votesFor } from './conflicts.ts';
 import type { HeaderNode } from './header-chain.ts';
@@ -35,11 +35,11 @@ describe('conflicts', () => {
     expect(encodeConflicts(HEIGHT, [{ after: 0, upTo: HEIGHT }])).toEqual(NO_CONFLICTS.map(() => 255));
   });
 
-  it('combine over several branches as a union', () => {
+  it('combine over several branches as a union', async () => {
     const reach = fc
       .record({ after: fc.nat({ max: 1100 }), length: fc.integer({ min: 1, max: 900 }) })
       .map(({ after, length }) => ({ after, upTo: after + length }));
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(reach, { maxLength: 4 }),
         fc.integer({ min: 280, max: 999 }),

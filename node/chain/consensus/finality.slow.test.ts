@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ancestorAt, type HeaderNode } from './header-chain.ts';
 import { fakeNode } from './testing/helpers.ts';
@@ -31,14 +31,14 @@ describe('finality', () => {
 });
 
 describe('two final blocks never conflict', () => {
-  it('under shifting partitions', () => {
+  it('under shifting partitions', async () => {
     const miners = 4;
     const phase = fc.record({
       sides: fc.array(fc.nat({ max: 1 }), { minLength: miners, maxLength: miners }),
       authors: fc.array(fc.nat({ max: miners - 1 }), { minLength: 1, maxLength: 10 }),
     });
     let reached = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(phase, { minLength: 4, maxLength: 14 }), (phases) => {
         const finals = playMiners(phases, miners);
         const highest = finals.reduce((a, b) => (b.height > a.height ? b : a));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type SignedAgainst, VOTE_WINDOW } from './conflicts.ts';
 import { quorumOf } from './finality.ts';
@@ -59,7 +59,7 @@ describe('finality', () => {
     expect(stuck(VOTE_WINDOW - 1)).toBe(0);
   });
 
-  it('only grows along a branch', () => {
+  it('only grows along a branch', async () => {
     const reach = fc.record({ after: fc.nat({ max: 40 }), upTo: fc.nat({ max: 60 }) });
     const run = fc.array(
       fc.record({ author: fc.nat({ max: 9 }), against: fc.array(reach, { maxLength: 3 }) }),
@@ -67,7 +67,7 @@ describe('finality', () => {
         maxLength: 120,
       },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(run, (blocks) => {
         const finality = fixedFinality({ depth: 3, minerCount: 10 });
         let node = fakeNode(null);

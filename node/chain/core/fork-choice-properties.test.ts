@@ -1,5 +1,5 @@
 /** Checks fork choice against its definition over the whole tree. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Execution } from '../consensus/apply-block.ts';
 import { ancestorAt, findCommonAncestor, type HeaderNode } from '../consensus/header-chain.ts';
@@ -42,7 +42,7 @@ function mostWork(tree: BlockTree): bigint {
     .reduce((most, { work }) => (work > most ? work : most), 0n);
 }
 
-it('picks the branch with most work that contains the highest justified block', () => {
+it('picks the branch with most work that contains the highest justified block', async () => {
   const block = fc.record({
     /** The parent: the first miner's newest block, the other miners' newest, or a recent one. */
     on: fc.constantFrom('alone', 'alone', 'others', 'recent'),
@@ -55,7 +55,7 @@ it('picks the branch with most work that contains the highest justified block', 
   let reorganisations = 0;
   let backward = 0;
   let dropped = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(block, { minLength: 1, maxLength: 80 }), (blocks) => {
       const tree = emptyTree();
       for (const [i, { on: choice, recent, other: member, hasBody, late }] of blocks.entries()) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { AGGREGATOR, FUND, NETWORK_OPERATOR } from '../protocol/accounts.ts';
 import { NO_TARIFF } from '../protocol/presets/seed-policy.ts';
@@ -186,8 +186,8 @@ describe('under every rule', () => {
     grantNanoEur: fc.constantFrom(0n, 1_000_000n, 1_000_000_000n),
   });
 
-  it('a step conserves energy and money: balances follow from the trades, and all limits hold', () => {
-    fc.assert(
+  it('a step conserves energy and money: balances follow from the trades, and all limits hold', async () => {
+    await fc.assert(
       fc.property(given, ({ rows, rule, zones, thin, bonusBps, grantNanoEur }) => {
         const genesis = createTestGenesis({
           members: MEMBERS,

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FUND } from '../protocol/accounts.ts';
 import {
@@ -22,7 +22,7 @@ function marketOf(given: TestCommunity = {}, account: TestAccount = {}): TestMar
 const ASKED_BY_THE_AGGREGATOR = 120_750;
 
 describe('bonuses', () => {
-  it('never cost the fund more than it has, and each is the floor of its share', () => {
+  it('never cost the fund more than it has, and each is the floor of its share', async () => {
     const orders = fc.array(
       fc.record({
         account: fc.nat({ max: 3 }),
@@ -33,7 +33,7 @@ describe('bonuses', () => {
       { minLength: 2, maxLength: 12 },
     );
     const grant = fc.bigInt({ min: 0n, max: 40_000_000n });
-    fc.assert(
+    await fc.assert(
       fc.property(orders, grant, fc.constantFrom(10_200, 11_000), (book, grantNanoEur, bonusBps) => {
         const market = marketOf({ grantNanoEur }, { bonusBps });
         market.block(

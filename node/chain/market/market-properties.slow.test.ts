@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { toHex } from '../../platform/util/bytes.ts';
 import { AGGREGATOR, FUND, NETWORK_OPERATOR, TREASURY } from '../protocol/accounts.ts';
@@ -179,8 +179,8 @@ const hasSeveralFills = ({ trades }: Receipts) =>
   trades.filter(({ kind }) => TRADE_KINDS[kind] === 'AUCTION').length > 1;
 
 describe('a market of several steps', () => {
-  it('conserves Wh and nanoEUR exactly: every balance follows from the receipts, every Wh has a trade', () => {
-    fc.assert(
+  it('conserves Wh and nanoEUR exactly: every balance follows from the receipts, every Wh has a trade', async () => {
+    await fc.assert(
       fc.property(scenario, (given) => {
         const { market, all } = run(given, (count) => count - 1);
         const state = market.state();
@@ -213,13 +213,13 @@ describe('a market of several steps', () => {
     );
   });
 
-  it('reaches the same state, whichever blocks of their windows include the transactions', () => {
+  it('reaches the same state, whichever blocks of their windows include the transactions', async () => {
     let contestedRuns = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(
         scenario,
         ruleSets,
-        fc.infiniteStream(fc.nat({ max: 1_000_000 })),
+        fc.iterator(fc.nat({ max: 1_000_000 }), { minLength: Infinity }),
         (given, rules, stream) => {
           const early = run(given, () => 0, rules);
           const mixed = run(given, (count) => stream.next().value % count, rules);
@@ -243,8 +243,8 @@ describe('a market of several steps', () => {
     expect(contestedRuns).toBeGreaterThanOrEqual(5);
   });
 
-  it('keeps every trade within its price limits and ordered energy', () => {
-    fc.assert(
+  it('keeps every trade within its price limits and ordered energy', async () => {
+    await fc.assert(
       fc.property(scenario, (given) => {
         const { all } = run(given, (count) => count - 1);
         const open = given.plans.filter(({ cancelled }) => !cancelled);

@@ -1,5 +1,5 @@
 /** Bounds the oracles' influence on a step's reference price and temperature, under the chain's rules. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MAX_TEMPERATURE_CENTI_C, MAX_WHOLESALE_MICRO_EUR_PER_KWH } from './observations.ts';
 import { bid, createTestGenesis, createTestMarket, observation } from './testing/helpers.ts';
@@ -26,8 +26,8 @@ const anyCentiC = fc.integer({ min: -MAX_TEMPERATURE_CENTI_C, max: MAX_TEMPERATU
 const report = fc.record({ price: anyPrice, centiC: anyCentiC });
 
 describe('oracles', () => {
-  it('cannot be manipulated by one liar: each value stays within the range of honest reports', () => {
-    fc.assert(
+  it('cannot be manipulated by one liar: each value stays within the range of honest reports', async () => {
+    await fc.assert(
       fc.property(
         fc.array(report, { minLength: 2, maxLength: 4 }),
         report,
@@ -58,8 +58,8 @@ describe('oracles', () => {
     expect(accepted([honest, honest, lie])).toMatchObject(honest);
   });
 
-  it('count equally: neither their order nor their indices matter', () => {
-    fc.assert(
+  it('count equally: neither their order nor their indices matter', async () => {
+    await fc.assert(
       fc.property(
         fc.array(report, { minLength: 3, maxLength: 5 }).chain((reports) =>
           fc.record({

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { lastObserved, lowerMedian } from './observations.ts';
 import { bid, createTestGenesis, createTestMarket, observation } from './testing/helpers.ts';
@@ -64,8 +64,8 @@ describe('observations', () => {
     }
   });
 
-  it('keep the result inside the honest range when one of three is false', () => {
-    fc.assert(
+  it('keep the result inside the honest range when one of three is false', async () => {
+    await fc.assert(
       fc.property(fc.integer(), fc.integer(), fc.integer(), (honest, alsoHonest, lie) => {
         const median = lowerMedian([honest, lie, alsoHonest]);
         expect(median).toBeGreaterThanOrEqual(Math.min(honest, alsoHonest));

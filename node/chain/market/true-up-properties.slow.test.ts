@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { TRADE_KINDS, type Trade } from '../protocol/receipts.ts';
 import type { TransactionBody } from '../protocol/types.ts';
@@ -78,8 +78,8 @@ describe('a late reading', () => {
     ['imports', days(wh, nothing)],
     ['exports', days(nothing, wh)],
     ['imports and exports', days(wh, wh)],
-  ])('never pays a member that %s, whatever the prices and its earlier use', (_, arbitrary) => {
-    fc.assert(
+  ])('never pays a member that %s, whatever the prices and its earlier use', async (_, arbitrary) => {
+    await fc.assert(
       fc.property(arbitrary, (given) => {
         const late = settled(given).balance;
         const punctual = inTime(given).balance;
@@ -89,8 +89,8 @@ describe('a late reading', () => {
     );
   });
 
-  it('costs nothing at a constant price: substitutions are refunded as billed', () => {
-    fc.assert(
+  it('costs nothing at a constant price: substitutions are refunded as billed', async () => {
+    await fc.assert(
       fc.property(days(wh, nothing), fc.integer({ min: 0, max: 400_000 }), (given, price) => {
         const flat = { ...given, prices: given.prices.map(() => price) };
         expect(settled(flat).balance).toBe(inTime(flat).balance);
@@ -99,8 +99,8 @@ describe('a late reading', () => {
     );
   });
 
-  it('is settled only with the aggregator: the deviation, then the refund', () => {
-    fc.assert(
+  it('is settled only with the aggregator: the deviation, then the refund', async () => {
+    await fc.assert(
       fc.property(days(wh, wh), (given) => {
         const own = settled(given).trades.filter(({ seller, buyer }) => seller === 0 || buyer === 0);
         for (let step = 0; step < STEPS; step++) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compareTransactions, createBody, decode, encode, slotKey } from './codec.ts';
 import { State } from './state.ts';
@@ -71,8 +71,8 @@ function expectCanonical(given: Uint8Array): void {
 }
 
 describe('decode', () => {
-  it('round-trips encoded values', () => {
-    fc.assert(
+  it('round-trips encoded values', async () => {
+    await fc.assert(
       fc.property(block, (value) => {
         expect(decode(Block, encode(Block, value))).toEqual(value);
       }),
@@ -80,13 +80,13 @@ describe('decode', () => {
     );
   });
 
-  it('rejects random bytes unless they are a canonical encoding', () => {
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 600 }), expectCanonical), { numRuns: 500 });
+  it('rejects random bytes unless they are a canonical encoding', async () => {
+    await fc.assert(fc.property(fc.uint8Array({ maxLength: 600 }), expectCanonical), { numRuns: 500 });
   });
 
-  it('rejects a corrupt block unless it is the canonical encoding of another', () => {
+  it('rejects a corrupt block unless it is the canonical encoding of another', async () => {
     const damage = fc.tuple(block, fc.nat(), fc.integer({ min: 1, max: 255 }));
-    fc.assert(
+    await fc.assert(
       fc.property(damage, ([value, at, flip]) => {
         const good = encode(Block, value);
         const flipped = good.slice();
@@ -157,8 +157,8 @@ describe('decode', () => {
 });
 
 describe('canonical order', () => {
-  it('is total over slots: equal exactly when the slot is the same', () => {
-    fc.assert(
+  it('is total over slots: equal exactly when the slot is the same', async () => {
+    await fc.assert(
       fc.property(body, body, (a, b) => {
         const order = Math.sign(compareTransactions({ body: a }, { body: b }));
         expect(order === 0).toBe(slotKey(a) === slotKey(b));

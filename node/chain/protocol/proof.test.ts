@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { blockId, createBody, transactionId } from './codec.ts';
 import { placeAt, proveTrade, proveTransaction, verifyBranch } from './proof.ts';
@@ -62,11 +62,11 @@ describe('proofs', () => {
     }
   });
 
-  it('fail when any bit of any node, of the leaf or of the root is flipped', () => {
+  it('fail when any bit of any node, of the leaf or of the root is flipped', async () => {
     const proof = proveTrade(header, receipts, 3);
     const nodes = proof.branch.length + 2;
     for (let node = 0; node < nodes; node++) {
-      fc.assert(
+      await fc.assert(
         fc.property(fc.nat(255), (bit) => {
           const parts = [proof.leaf, root, ...proof.branch].map((bytes) => new Uint8Array(bytes));
           parts[node]![bit >> 3]! ^= 1 << (bit & 7);

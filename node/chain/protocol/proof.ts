@@ -21,13 +21,7 @@ import {
 
 /** Subjects under `receiptsRoot`. */
 export type ReceiptSubject =
-  | 'trade'
-  | 'trades'
-  | 'clearing'
-  | 'settlement'
-  | 'action'
-  | 'prediction'
-  | 'prediction-inputs';
+  'trade' | 'trades' | 'clearing' | 'settlement' | 'action' | 'prediction' | 'prediction-inputs';
 /** Subjects under `stateRoot`. */
 export type StateSubject = 'balance' | 'system-balance' | 'policy' | 'members' | 'step-book' | 'market';
 

@@ -1,5 +1,5 @@
 import { ByteListType, ContainerType, ListCompositeType } from '@chainsafe/ssz';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { decode, encode } from './codec.ts';
 import { SharedContainerType } from './shared-container.ts';
@@ -10,11 +10,11 @@ const plain = new ContainerType(fields);
 const createShared = () => new SharedContainerType(fields, { typeName: 'Shared', kept: 4 });
 const values = fc.record({ number: fc.nat(3), text: fc.uint8Array({ maxLength: 2, max: 1 }) });
 
-it('has the bytes, values and roots of a plain container, also in a list', () => {
+it('has the bytes, values and roots of a plain container, also in a list', async () => {
   const shared = createShared();
   const [sharedList, plainList] = [shared, plain].map((type) => new ListCompositeType(type, 16));
 
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(values, { maxLength: 16 }), (list) => {
       const bytes = encode(plainList, list);
       const decoded = decode(sharedList, bytes);

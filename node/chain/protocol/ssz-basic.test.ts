@@ -91,8 +91,8 @@ describe('eight bytes', () => {
     const type = new ContainerType({ value: Uint53 });
     expect(type.deserialize(bytes(2n ** 53n - 1n)).value).toBe(Number.MAX_SAFE_INTEGER);
     for (const value of [2n ** 53n, 2n ** 53n + 1n, 2n ** 64n - 1n]) {
-      expect(() => type.deserialize(bytes(value))).toThrow(RangeError);
-      expect(() => type.deserializeToViewDU(bytes(value))).toThrow(RangeError);
+      expect(() => type.deserialize(bytes(value))).toThrow('MAX_SAFE_INTEGER');
+      expect(() => type.deserializeToViewDU(bytes(value))).toThrow('MAX_SAFE_INTEGER');
     }
   });
 

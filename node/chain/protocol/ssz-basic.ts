@@ -1,6 +1,6 @@
 /**
  * Range-checked SSZ integers. The library's own types encode a number outside their range as another number
- * (-5, 1.5 and NaN included) and read 8-byte numbers above 2^53 inexactly; both would split consensus silently.
+ * (-5, 1.5 and NaN included), which would split consensus silently.
  */
 
 import type { LeafNode, Node } from '@chainsafe/persistent-merkle-tree';
@@ -25,7 +25,7 @@ class NumberType extends UintNumberType {
   }
 }
 
-/** An unsigned integer of 1, 2, 4 or 8 bytes; 8-byte ones end at 2^53 - 1. Throws RangeError both ways. */
+/** An unsigned integer of 1, 2, 4 or 8 bytes; 8-byte ones end at 2^53 - 1. The library checks when it decodes. */
 class CheckedUintType extends NumberType {
   private readonly max: number;
 
@@ -37,12 +37,6 @@ class CheckedUintType extends NumberType {
   override value_serializeToBytes(output: ByteViews, offset: number, value: number): number {
     checkInteger(value, 0, this.max);
     return super.value_serializeToBytes(output, offset, value);
-  }
-
-  override value_deserializeFromBytes(data: ByteViews, start: number, end: number): number {
-    const value = super.value_deserializeFromBytes(data, start, end);
-    checkInteger(value, 0, this.max);
-    return value;
   }
 
   override value_toTree(value: number): Node {
@@ -106,6 +100,12 @@ class OffsetInt32Type extends NumberType {
   override tree_setToPackedNode(leafNode: LeafNode, index: number, value: number): void {
     checkInteger(value, -INT32_OFFSET, INT32_OFFSET - 1);
     super.tree_setToPackedNode(leafNode, index, value + INT32_OFFSET);
+  }
+
+  override fromJson(json: unknown): number {
+    const value = typeof json === 'string' ? Number.parseInt(json, 10) : (json as number);
+    checkInteger(value, -INT32_OFFSET, INT32_OFFSET - 1);
+    return value;
   }
 }
 

@@ -1,5 +1,5 @@
 /** The references of postings against a plain list, which is what the specification describes. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { createTestGenesis, createTestState } from '../market/testing/helpers.ts';
 import { deserializeState } from './state-store.ts';
@@ -21,10 +21,10 @@ const action = fc.oneof(
   fc.constantFrom('fork', 'root'),
 );
 
-it('keeps the latest references, whenever the state is forked or hashed', () => {
+it('keeps the latest references, whenever the state is forked or hashed', async () => {
   const start = createState(nearlyFull);
 
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(action, { minLength: 8, maxLength: 16 }), (actions) => {
       let state = start.fork();
       let list = nearlyFull;

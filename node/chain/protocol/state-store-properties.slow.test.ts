@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { SYSTEM_ACCOUNT_BASE } from './accounts.ts';
 import { PriceRow, State, StepBook } from './state.ts';
@@ -422,12 +422,12 @@ function initial(): Model {
 }
 
 describe('the state store', () => {
-  it('matches a plain model and the root of a state rebuilt from its bytes, and isolates forks', () => {
+  it('matches a plain model and the root of a state rebuilt from its bytes, and isolates forks', async () => {
     const branches = fc.array(
       fc.tuple(fc.nat(), fc.boolean(), fc.array(write, { minLength: 1, maxLength: 8 })),
       { minLength: 1, maxLength: 6 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(branches, (bursts) => {
         const pairs = [{ store: createStateStore(initial()), model: initial() }];
         for (const [pick, forkFirst, operations] of bursts) {

@@ -2,7 +2,6 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { accountName } from '../../chain/protocol/accounts.ts';
-import { groupBy } from '../../platform/util/maps.ts';
 import type { RpcContext } from '../rpc/schema/methods.ts';
 import type { TopicData } from '../rpc/schema/rpc.ts';
 import { openView } from './history/view.ts';
@@ -53,7 +52,7 @@ export async function readMemberState(
   // The steps need not be adjacent: while a node syncs again, its outbox is far ahead of its tip.
   const listed = new Set([...listSteps(access, source), ...(last?.steps.keys() ?? [])]);
   const followed = [...listed].filter((step) => step >= fromStep).sort((a, b) => a - b);
-  const held = groupBy(source.held, ({ body }) => body.step);
+  const held = Map.groupBy(source.held, ({ body }) => body.step);
 
   // New blocks cannot change a step whose settlement is final.
   const { nextToSettle: firstLive } = await view.totals(Math.max(finalHeight, baseHeight));

@@ -78,7 +78,7 @@ async function watch(rejoin: Rejoin): Promise<void> {
   const { config, folder, log, restart } = node.assembly;
   const isDue = (): boolean => findGap(rejoin) !== null && explainTooOld(rejoin) === null;
 
-  for (let waitMs = FIRST_WAIT_MS; ; ) {
+  for (let waitMs = FIRST_WAIT_MS; ;) {
     await sleep(POLL_MS, undefined, { signal });
     if (!isDue()) continue;
     await sleep(waitMs, undefined, { signal });

@@ -82,14 +82,13 @@ export function responseId(entry: ParsedEntry): string | undefined {
   return entry.idSource ?? JSON.stringify(idOf(entry));
 }
 
-const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
-
 const isInexact = (id: RpcId | undefined): boolean => typeof id === 'number' && !Number.isSafeInteger(id);
 
-/** `JSON.parse` of Node.js 20 does not expose source text, so the valid body is parsed again with its numbers quoted. */
+/** Parses the valid body again, with each number as it was written. */
 function readIdSources(text: string): { id: string }[] {
-  const quoted = text.replace(STRING_OR_NUMBER, (token) => (token.startsWith('"') ? token : `"${token}"`));
-  return [JSON.parse(quoted)].flat();
+  const keepSource = (_key: string, value: unknown, context?: { source?: string }): unknown =>
+    typeof value === 'number' ? context!.source : value;
+  return [JSON.parse(text, keepSource)].flat();
 }
 
 function withIdSources(entries: ParsedEntry[], text: string): ParsedEntry[] {

@@ -1,6 +1,6 @@
 /** What has arrived is carried out, however its client ends the connection. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { until } from '../../platform/util/testing/until.ts';
 import { read, startLedger, write } from './testing/ledger-server.ts';
@@ -66,7 +66,7 @@ describe('calls, batches and pipelines, cut into pieces', () => {
 
   it.each(['half-close', 'connection: close'])('are answered over HTTP after a %s', async (ending) => {
     const node = await startLedger();
-    const property = fc.asyncProperty(bodies, cuts, fc.boolean(), async (sent, places, offers) => {
+    const property = fc.property(bodies, cuts, fc.boolean(), async (sent, places, offers) => {
       const expected = await callOneByOne(node, sent);
 
       const headers = { ...node.auth, ...(offers && HTTP2_OFFER) };
@@ -90,7 +90,7 @@ describe('calls, batches and pipelines, cut into pieces', () => {
     ['a WebSocket and a full close', [], 'destroy'],
   ])('take effect with %s', async (_name, lastFrames, end) => {
     const node = await startLedger();
-    const property = fc.asyncProperty(bodies, cuts, async (given, places) => {
+    const property = fc.property(bodies, cuts, async (given, places) => {
       // An answer that the client leaves unread would turn its close into a reset, so the first call waits.
       const sent = [write(100), ...given, write(101)];
       const expected = await callOneByOne(node, sent);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { parseBody, responseId } from './body.ts';
 import { DEFAULT_LIMITS } from './limits.ts';
@@ -20,8 +20,8 @@ it.each([
   }
 });
 
-it('finds each id of a batch, whatever the parameters contain', () => {
-  fc.assert(
+it('finds each id of a batch, whatever the parameters contain', async () => {
+  await fc.assert(
     fc.property(fc.bigInt(), fc.json(), fc.double(), (id, text, number) => {
       const call = `"jsonrpc":"2.0","method":"m","params":${JSON.stringify({ text, id: number })}`;
       const batch = `[{${call},"id":${id}},[1,2],{${call}},{"\\u0069d" : ${id + 1n},${call}}]`;

@@ -55,8 +55,7 @@ it('reads 64 headers and no more, so that a token behind them does not count', a
     return http(url, { body, headers: { ...first, ...fill(count), ...auth } });
   };
 
-  // Node 24 drops the further headers, and Node 26 refuses the request.
-  expect((await post(60)).text).toMatch(/RPC_UNAUTHORISED|"statusCode":431/);
+  expect((await post(60)).text).toContain('"statusCode":431');
   expect((await post(59)).text).toContain('"result"');
 });
 

@@ -23,7 +23,7 @@ async function startCounting({ workMs = 0, onCall = () => {}, limits = {} } = {}
   const work = (result) => {
     turns.push(turn);
     onCall();
-    for (const endMs = performance.now() + workMs; performance.now() < endMs; );
+    for (const endMs = performance.now() + workMs; performance.now() < endMs;);
     return result;
   };
   const handlers = exampleHandlers({

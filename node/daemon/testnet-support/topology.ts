@@ -1,7 +1,6 @@
 /** Which nodes of a testnet reach each other, and its faults. */
 
 import { listNames } from '../../platform/util/list-names.ts';
-import { groupBy } from '../../platform/util/maps.ts';
 import type { ActiveFault, LabGuest, LabNode } from '../rpc/schema/lab.ts';
 import type { Faults, RuleName } from './faults-file.ts';
 
@@ -31,7 +30,7 @@ export function findGroups(nodes: readonly LinkedNode[]): string[][] {
     }
   }
 
-  const groups = groupBy(present, (node) => findRoot(identify(node)));
+  const groups = Map.groupBy(present, (node) => findRoot(identify(node)));
 
   // Without an answer from any member, nothing is known of a group's links.
   const known = [...groups.values()].filter((group) => group.some(({ state }) => state === 'up'));
@@ -45,7 +44,7 @@ export function findGuests(nodes: readonly Pick<LinkedNode, 'name' | 'peerId' | 
     peers.flatMap(({ peerId }) => (own.has(peerId) ? [] : { name, peerId })),
   );
 
-  const guests = [...groupBy(links, ({ peerId }) => peerId)].sort(([a], [b]) => (a < b ? -1 : 1));
+  const guests = [...Map.groupBy(links, ({ peerId }) => peerId)].sort(([a], [b]) => (a < b ? -1 : 1));
   return guests.map(([peerId, ends]) => ({ peerId, nodes: [...new Set(ends.map(({ name }) => name))] }));
 }
 
@@ -56,7 +55,7 @@ function listSides(nodes: readonly LinkedNode[], links: Faults['links']): string
     return rule === undefined ? [] : { name, side: rule.peers.join() };
   });
 
-  return [...groupBy(cut, ({ side }) => side).values()].map((side) => side.map(({ name }) => name));
+  return [...Map.groupBy(cut, ({ side }) => side).values()].map((side) => side.map(({ name }) => name));
 }
 
 function describePartition(nodes: readonly LinkedNode[], links: Faults['links']): string[] {

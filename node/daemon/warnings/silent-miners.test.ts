@@ -55,7 +55,7 @@ it('gives a miner without any block the time that the weakest needs, counted fro
 it('reads a bounded number of headers after a restart, and only the new ones after that', () => {
   let reads = 0;
   const old = grow(HEALTHY, 40_000, inTurn(9));
-  for (let block = old; block.parent !== null; ) {
+  for (let block = old; block.parent !== null;) {
     const { parent } = block;
     const read = () => {
       reads++;

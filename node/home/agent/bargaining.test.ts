@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ASK, BID } from '../../chain/market/clearing/interface.ts';
 import { createTestGenesis } from '../../chain/market/testing/helpers.ts';
@@ -293,9 +293,9 @@ describe('messages received before the negotiation opens', () => {
 });
 
 describe('a step', () => {
-  it('skips only ticks that have no effect, matching a run with empty tips', () => {
+  it('skips only ticks that have no effect, matching a run with empty tips', async () => {
     const moment = fc.record({ gapMs: fc.nat(400), action: fc.nat(24) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(moment, { minLength: 80, maxLength: 80 }), (moments) => {
         const play = (isTip: boolean) => {
           const buyer = bargainingOf(2);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createForecastErrors, type ExpectedStep, hourClass } from './forecast-errors.ts';
 
@@ -85,14 +85,14 @@ describe('forecast errors', () => {
     expect(errors.shortfallBps(NOON, 1_000_000)).toBeGreaterThan(9900);
   });
 
-  it('give whole energies that rise with the share, and shortfalls that rise with the energy', () => {
+  it('give whole energies that rise with the share, and shortfalls that rise with the energy', async () => {
     const wh = fc.integer({ min: -5000, max: 5000 });
     const expected = fc.record({
       hour: fc.integer({ min: 0, max: 23 }),
       imbalanceWh: wh,
       turnoverWh: fc.nat(8000),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(expected, wh), { maxLength: 80 }),
         expected,

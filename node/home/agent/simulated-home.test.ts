@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createTestGenesis } from '../../chain/market/testing/helpers.ts';
 import { calendarMs, deliveryStartMs } from '../../chain/market/windows.ts';
@@ -165,9 +165,9 @@ describe('a stated connection', () => {
   );
 });
 
-it('gives every device its energy within deadline and comfort, and never pays more than without control', () => {
+it('gives every device its energy within deadline and comfort, and never pays more than without control', async () => {
   const prices = fc.array(fc.integer({ min: 60_000, max: 500_000 }), { minLength: 24, maxLength: 24 });
-  fc.assert(
+  await fc.assert(
     fc.property(prices, (byHour) => {
       const buyAt = (step) => byHour[hourOf(step)];
       const cost = (results) => results.reduce((sum, { importWh }, step) => sum + importWh * buyAt(step), 0);

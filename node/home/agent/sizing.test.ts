@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createSizing, SIZINGS, type Sizing, type SizingMarket } from './sizing.ts';
 
@@ -139,10 +139,10 @@ describe('hedged sizing', () => {
     expect(order).toEqual({ energyWh: 1000, limitMicroEurPerKwh: 110_000 });
   });
 
-  it('gives whole numbers, and a limit that is no worse than the strategy asked for', () => {
+  it('gives whole numbers, and a limit that is no worse than the strategy asked for', async () => {
     const wh = fc.integer({ min: -6000, max: 6000 });
     const price = fc.integer({ min: -50_000, max: 400_000 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(wh, wh, fc.nat(6000)), { maxLength: 30 }),
         fc.record({

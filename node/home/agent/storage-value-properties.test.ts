@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { ValueCurve } from './storage-value.ts';
 
@@ -33,7 +33,7 @@ function exhaustive(capacityWh: number, steps: readonly Opportunities[], finalPr
   return values;
 }
 
-it('gives the marginal values of an exhaustive search', () => {
+it('gives the marginal values of an exhaustive search', async () => {
   const price = fc.integer({ min: -10, max: 30 });
   const step = fc
     .tuple(fc.array(fc.record({ wh: fc.nat(6), price }), { maxLength: 4 }), price)
@@ -41,7 +41,7 @@ it('gives the marginal values of an exhaustive search', () => {
       charges: tranches.filter((tranche) => tranche.price >= split),
       discharges: tranches.filter((tranche) => tranche.price < split),
     }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 12 }), fc.array(step), price, (capacityWh, steps, finalPrice) => {
       const values = exhaustive(capacityWh, steps, finalPrice);
       const marginal = values.slice(1).map((value, wh) => value - values[wh]!);
@@ -60,12 +60,12 @@ it('gives the marginal values of an exhaustive search', () => {
   );
 });
 
-it('takes the charges of a step together as it takes them one by one, in any order of prices', () => {
+it('takes the charges of a step together as it takes them one by one, in any order of prices', async () => {
   const price = fc.integer({ min: -10, max: 30 });
   const steps = fc.array(fc.array(fc.record({ wh: fc.nat(6), price }), { maxLength: 6 }));
   const listLevels = (curve) => Array.from({ length: 42 }, (_, i) => curve.levelWh(i - 11));
 
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 40 }), steps, price, (capacityWh, steps, finalPrice) => {
       const single = new ValueCurve(capacityWh, finalPrice);
       const together = new ValueCurve(capacityWh, finalPrice);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { HOUR_MS } from '../../platform/util/time.ts';
 import { createLoadForecaster } from './load-forecaster.ts';
@@ -46,9 +46,9 @@ describe('createLoadForecaster', () => {
     expect(cut.expectedWh(at(2))).not.toBe(full.expectedWh(at(2)));
   });
 
-  it('gives integers scaled to the step, for any history', () => {
+  it('gives integers scaled to the step, for any history', async () => {
     const loads = fc.array(fc.integer({ min: 0, max: 5000 }), { maxLength: 60 });
-    fc.assert(
+    await fc.assert(
       fc.property(loads, fc.constantFrom(300_000, 900_000, HOUR_MS), (seen, stepMs) => {
         const forecaster = create(stepMs);
         seen.forEach((energyWh, i) => {

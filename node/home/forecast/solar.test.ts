@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { upperRankQuantile } from '../../platform/util/statistics.ts';
 import { dataFile } from '../../platform/util/testing/data-file.ts';
@@ -73,8 +73,8 @@ describe('clearSkyPvW', () => {
     expect(clearSkyPvWh({ ...system, startMs, durationMs: 3_600_000 })).toBe(0);
   });
 
-  it('stays within zero and the nominal power anywhere, any time', () => {
-    fc.assert(
+  it('stays within zero and the nominal power anywhere, any time', async () => {
+    await fc.assert(
       fc.property(
         fc.record({
           utcMs: fc.integer({ min: Date.UTC(2020, 0, 1), max: Date.UTC(2035, 0, 1) }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { greedyBattery, powerLimitWh } from './battery.ts';
 
@@ -17,8 +17,8 @@ const intervals = fc
   }));
 
 describe('greedyBattery, any interval', () => {
-  it('conserves energy exactly, keeps its limits and never trades both ways', () => {
-    fc.assert(
+  it('conserves energy exactly, keeps its limits and never trades both ways', async () => {
+    await fc.assert(
       fc.property(intervals, (interval) => {
         const result = greedyBattery(interval);
         const deltaWh = result.storedWh - interval.storedWh;
@@ -35,8 +35,8 @@ describe('greedyBattery, any interval', () => {
     );
   });
 
-  it('is greedy: trades with the grid only when the battery or its power is exhausted', () => {
-    fc.assert(
+  it('is greedy: trades with the grid only when the battery or its power is exhausted', async () => {
+    await fc.assert(
       fc.property(intervals, (interval) => {
         const result = greedyBattery(interval);
         const limitWh = powerLimitWh(interval.powerW, interval.durationMs);

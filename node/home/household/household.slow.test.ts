@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { HeatingType } from '../../chain/protocol/households.ts';
 import { createClearness } from '../../inputs/feeds/clearness.ts';
@@ -57,8 +57,8 @@ function live(home: Household, startMs: number, count: number, durationMs = HOUR
 describe('the meter', () => {
   const fields = { pvWp: 4000, batteryWh: 6000, batteryPowerW: 2500 };
 
-  it('conserves energy exactly, and its registers add up and never fall', () => {
-    fc.assert(
+  it('conserves energy exactly, and its registers add up and never fall', async () => {
+    await fc.assert(
       fc.property(
         fc.record({
           seed: fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { DEFAULT_MAX_POWER_W, observe, openCounter } from './counter.ts';
 
@@ -45,13 +45,13 @@ describe('a counter', () => {
     ['a zero before a small true value', [0, 8000, 8900], [0, 5, 65], 900],
   ])('handles %s', (_, values, minutes, wh) => expect(countedWh(values, minutes)).toBe(wh));
 
-  it('counts exactly the energy used, through any series of separate faults', () => {
+  it('counts exactly the energy used, through any series of separate faults', async () => {
     const episode = fc.record({
       fault: fc.constantFrom('spike', 'dip', 'zeros', 'reset', 'fall-back', 'replaced'),
       sizeWh: fc.oneof(fc.integer({ min: 250, max: 3000 }), fc.integer({ min: 250, max: 900_000 })),
       loads: fc.array(fc.integer({ min: 60, max: 100 }), { minLength: 12, maxLength: 16 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(episode, { maxLength: 6 }), fc.constantFrom(0.2, 1, 5, 60), (episodes, period) => {
         const values = [U, U + 80];
         let usedWh = 80;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { scaledFloor, scaledRound } from './decimal.ts';
 
@@ -47,15 +47,15 @@ describe('decimals', () => {
     expect(scaledRound('1.2344', 3)).toBe(1234);
   });
 
-  it('round-trip whole Wh written as kWh with three decimals', () => {
-    fc.assert(
+  it('round-trip whole Wh written as kWh with three decimals', async () => {
+    await fc.assert(
       fc.property(fc.nat({ max: 2 ** 31 }), fc.nat({ max: 2_000_000 }), (low, high) => {
         const wh = high * 2 ** 31 + low;
         const text = `${Math.floor(wh / 1000)}.${String(wh % 1000).padStart(3, '0')}`;
         expect(scaledFloor(text, 3)).toBe(wh);
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(), (wh) => {
         expect(scaledFloor(wh / 1000, 3)).toBe(wh);
       }),

@@ -12,6 +12,8 @@ import { openReadingStore } from './reading-store.ts';
 import { gatewayOf, readingOf, sequencesOf, silentLog, withFolder } from './testing/helpers.ts';
 
 const AVAILABILITY = 'wattmesh/m1/availability';
+/** The CONNACK of MQTT 3.1.1 for an unacceptable protocol version. */
+const WRONG_VERSION = Uint8Array.of(0x20, 2, 0, 1);
 
 async function listen(onSocket) {
   const server = createServer(onSocket).listen(0, '127.0.0.1');
@@ -98,7 +100,7 @@ it('stays connected while its store fails, and then gets what it did not acknowl
 });
 
 it.each([
-  ['refuses MQTT 5', async () => (await startBroker()).url],
+  ['refuses MQTT 5', () => listen((socket) => socket.once('data', () => socket.end(WRONG_VERSION)))],
   ['hangs up on it', () => listen((socket) => socket.once('data', () => socket.end()))],
 ])('names the setting for a broker that %s', async (_how, start) =>
   withGateway(await start(), 5, async ({ external }) => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { HOUR_MS, MINUTE_MS } from '../../platform/util/time.ts';
 import { DEFAULT_MAX_POWER_W, observe, openCounter } from './counter.ts';
@@ -49,7 +49,7 @@ const outage = fc.record({
   downMinutes: fc.oneof(fc.constant(0), fc.nat(600)),
 });
 
-it('loses no energy through gaps, queued reports, restarts and registers that start at zero', () => {
+it('loses no energy through gaps, queued reports, restarts and registers that start at zero', async () => {
   const startWh = fc.constantFrom(0, 1, 4_210_000);
 
   const property = fc.property(
@@ -97,5 +97,5 @@ it('loses no energy through gaps, queued reports, restarts and registers that st
       expect(JSON.parse(stored)).toMatchObject({ importWh: meter.import, exportWh: meter.export });
     },
   );
-  fc.assert(property, { numRuns: 200 });
+  await fc.assert(property, { numRuns: 200 });
 });

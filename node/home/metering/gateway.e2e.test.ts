@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Gateway, GatewayOptions } from './gateway.ts';
 import { writePayload } from './payload.ts';
@@ -210,7 +210,7 @@ describe('the gateway', () => {
         fc.string({ unit: 'binary' }),
       );
       await fc.assert(
-        fc.asyncProperty(topic, text, async (given, payload) => {
+        fc.property(topic, text, async (given, payload) => {
           sent += 1;
           const { outcome } = await gateway.receive({ topic: given, payload: bytes(payload) });
           expect(OUTCOMES).toContain(outcome);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decimalText, discoveryMessages, figuresMessage } from './home-assistant.ts';
 
@@ -58,14 +58,14 @@ describe('Home Assistant', () => {
     expect(Object.values(JSON.parse(figuresMessage('x', unknown).payload))).toEqual(Array(5).fill(null));
   });
 
-  it('gets exact decimals', () => {
+  it('gets exact decimals', async () => {
     expect([decimalText(0, 3), decimalText(-1, 3), decimalText(12, 0), decimalText(-12, 0)]).toEqual([
       '0.000',
       '-0.001',
       '12',
       '-12',
     ]);
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.bigInt({ min: -(10n ** 24n), max: 10n ** 24n }),
         fc.nat({ max: 12 }),

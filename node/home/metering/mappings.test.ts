@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { PAYLOAD_MAPS } from '../../platform/util/payload-maps.ts';
 import type { PayloadMap } from './devices.ts';
@@ -185,7 +185,7 @@ describe('topics', () => {
 });
 
 describe('any message', () => {
-  it('yields values within bounds or an error reason', () => {
+  it('yields values within bounds or an error reason', async () => {
     const rests = ['', 'total', 'events/rpc', 'status/em:0', 'status/emdata:0'];
     const value = fc.oneof(fc.double(), fc.string(), fc.constantFrom('1e400', '-5', 1e300, null, {}));
     const message = fc.oneof(
@@ -194,7 +194,7 @@ describe('any message', () => {
       fc.record({ electricity_delivered_1: value, electricity_delivered_2: value }),
       fc.record({ total_act: value, total_act_ret: value, total_act_power: value }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...PAYLOAD_MAPS), fc.constantFrom(...rests), message, (map, rest, json) => {
         const parsed = read(map, rest, JSON.stringify(json) ?? 'null');
         if (parsed.figures === undefined) return;

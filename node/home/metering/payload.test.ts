@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type Parsed, parseJson, readPayload, writePayload } from './payload.ts';
 import { MAX_PAYLOAD_BYTES, MAX_POWER_W, type Reading } from './reading.ts';
@@ -31,10 +31,10 @@ describe('the payload', () => {
     });
   });
 
-  it('round-trips any reading', () => {
+  it('round-trips any reading', async () => {
     const register = fc.integer({ min: 0, max: Number.MAX_SAFE_INTEGER });
     const power = fc.integer({ min: -MAX_POWER_W, max: MAX_POWER_W });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.record({
           sequence: register,
@@ -99,10 +99,10 @@ describe('the payload', () => {
     expect(refusal(`${exact} `)).toBe('oversized');
   });
 
-  it('of any bytes yields values or an error reason, never an exception', () => {
+  it('of any bytes yields values or an error reason, never an exception', async () => {
     // The unit 'binary' spends a second on building tables.
     const unit = fc.nat(0x10ffff).map((point) => String.fromCodePoint(point));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(fc.json(), fc.string(), fc.string({ unit })), (text) => {
         const result = read(text);
         expect('figures' in result || typeof result.refused === 'string').toBe(true);

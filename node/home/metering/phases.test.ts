@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseCapture } from './capture.ts';
 import { openReadings } from './open-readings.ts';
@@ -223,9 +223,9 @@ describe('netting', () => {
     ).toEqual([0, 18]);
   });
 
-  it('keeps import minus export exact, and both registers rising', () => {
+  it('keeps import minus export exact, and both registers rising', async () => {
     const report = fc.tuple(fc.nat(2000), fc.nat(3000), fc.nat(3000));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(report, { minLength: 1 }), (reports) => {
         let [before, balanceWh] = [[0, 0], 0];
         for (const [i, now] of net(reports).entries()) {

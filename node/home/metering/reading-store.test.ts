@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readdir, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Level } from 'level';
 import { describe, expect, it } from 'vitest';
 import { isLackOfSpace } from '../../platform/files/no-space.ts';
@@ -187,7 +187,7 @@ describe('the reading store', () => {
       let round = 0;
       const arrivals = fc.array(fc.nat({ max: 12 }), { minLength: 1, maxLength: 40 });
       await fc.assert(
-        fc.asyncProperty(arrivals, fc.nat({ max: 39 }), async (order, restartAfter) => {
+        fc.property(arrivals, fc.nat({ max: 39 }), async (order, restartAfter) => {
           round += 1;
           const folder = join(dir, String(round));
           let store = await openStore(folder);

@@ -187,7 +187,7 @@ async function prune(
   const newestMs = state.latest.atMs < beforeMs ? Number.POSITIVE_INFINITY : state.latest.atMs;
   const key = pruneKey(meterId);
 
-  for (let count = 0; ; ) {
+  for (let count = 0; ;) {
     const ops: Op[] = [];
     const waiting: Op[] = [];
     let through = state.prunedThrough;

@@ -2,7 +2,6 @@
 import { readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { WattmeshError } from '../../platform/util/errors.ts';
-import { groupBy } from '../../platform/util/maps.ts';
 import { HOUR_MS } from '../../platform/util/time.ts';
 import { monthOf } from '../tables/calendar-names.ts';
 import { listOf, wordsOf } from '../tables/table.ts';
@@ -162,11 +161,11 @@ function groupDownloads(
   notices: Set<string>,
   isExact: boolean,
 ): Download[][] {
-  const alike = groupBy(downloads, (download) =>
+  const alike = Map.groupBy(downloads, (download) =>
     download.isStated || !download.isAlone ? keyOf(download) : unnumbered(keyOf(download)),
   );
   const candidates = [...alike.values()].flatMap((group) =>
-    areConsecutive(group) ? [group] : [...groupBy(group, keyOf).values()],
+    areConsecutive(group) ? [group] : [...Map.groupBy(group, keyOf).values()],
   );
   return candidates.flatMap((siblings) => {
     const groups: Download[][] = [];

@@ -1,6 +1,5 @@
 /** Decides which columns of a file make up which meter. */
 
-import { groupBy } from '../../platform/util/maps.ts';
 import { listOf, TableError } from '../tables/table.ts';
 import { narrow } from '../tables/time-columns.ts';
 import { areParts, type ChannelColumns, channelsOf } from './channels.ts';
@@ -51,7 +50,7 @@ export function columnsNamed(file: ProfileFile, wanted: string, option: keyof Se
 }
 
 function noElectricity(file: ProfileFile): TableError {
-  const reasons = [...groupBy(file.columns, ({ reason }) => reason)].slice(0, 3);
+  const reasons = [...Map.groupBy(file.columns, ({ reason }) => reason)].slice(0, 3);
   return new ChoiceError(
     file.headerLine,
     `no column holds electrical energy (${reasons.map(([reason, columns]) => `${namesOf(columns)}: ${reason}`).join('; ')})`,
@@ -135,7 +134,7 @@ const ownersOf = (columns: readonly Column[]): Set<string> => new Set(columns.ma
 /** The owners that name a meter by their form: `house 3`, or one of `b01` to `b17`. */
 function identifiedOwners(columns: readonly Column[]): Set<string> {
   const numbered = columns.filter((column) => /\d/.test(column.owner) && !isPart(column));
-  const alike = groupBy(numbered, ({ owner }) => owner.replace(/\d+/g, ''));
+  const alike = Map.groupBy(numbered, ({ owner }) => owner.replace(/\d+/g, ''));
   const series = [...alike.values()].filter((group) => ownersOf(group).size >= MIN_NUMBERED);
   return ownersOf([...series.flat(), ...columns.filter(({ owner }) => namesPlace(owner))]);
 }
@@ -146,7 +145,7 @@ const isTotal = ({ owner, name }: Column): boolean => owner === '' && namesTotal
 function areSeveralMeters(inquiry: ReadContext, all: readonly Column[]): boolean {
   const columns = all.filter((column) => !isUnnamed(column) && !namesSubflow(column.name));
   const owned = columns.filter(({ owner }) => owner !== '');
-  const byFlow = groupBy(owned, ({ role }) => (role === 'consumption' ? 'load' : role));
+  const byFlow = Map.groupBy(owned, ({ role }) => (role === 'consumption' ? 'load' : role));
   const rivals = [...byFlow.values()]
     .filter((group) => ownersOf(group).size > 1 && !areParts(inquiry, group))
     .flat();
@@ -154,7 +153,7 @@ function areSeveralMeters(inquiry: ReadContext, all: readonly Column[]): boolean
     (column) => column.owner === '' && column.role !== 'pv' && !isTotal(column),
   );
   if (hasSiteFlow || rivals.length === 0) return false;
-  const shareOwners = [...groupBy(owned, ({ owner }) => owner).values()].some(
+  const shareOwners = [...Map.groupBy(owned, ({ owner }) => owner).values()].some(
     (group) => group.some(isDraw) && !group.every(isDraw),
   );
   const gridFlows = columns.filter(({ role }) => role === 'import' || role === 'export');
@@ -186,7 +185,7 @@ function byOwner(inquiry: ReadContext, all: readonly Column[]): Map<string, Colu
     );
 
   const parts = keep(inquiry, all, (column) => isTotal(column) && 'it is the total of the meters');
-  const groups = groupBy(parts, ({ owner }) => owner);
+  const groups = Map.groupBy(parts, ({ owner }) => owner);
   const unknown = [...groups].flatMap(([owner, group]) =>
     !identified.has(owner) && group.every(isUnnamed) ? group : [],
   );
@@ -231,7 +230,7 @@ export function findMeters(file: ProfileFile, selection: Selection, wanted?: Cha
   const inquiry: ReadContext = { file, direction: selection.direction, wanted, isChosen, leftOut: new Map() };
   const selected = selectMeter(inquiry, candidates(inquiry, selection), selection.meter);
   const meters = new Map<string, ChannelColumns>();
-  for (const [stated, all] of groupBy(selected, ({ meter }) => meter)) {
+  for (const [stated, all] of Map.groupBy(selected, ({ meter }) => meter)) {
     const columns = directed(inquiry, file.layout.roles || isChosen ? all : withoutRepetitions(inquiry, all));
     const owners = stated === '' && !isChosen ? byOwner(inquiry, columns) : undefined;
     for (const [id, group] of owners ?? [[stated, columns]]) {

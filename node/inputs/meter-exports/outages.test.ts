@@ -1,5 +1,5 @@
 /** An empty value beside a register is zero only where the file proves it. All values are invented. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { tempFiles } from '../tables/testing/temp-files.ts';
 import { ProfileReader } from './reader.ts';
@@ -67,14 +67,14 @@ function read(rows, headings = 'Meter reading (kWh),Import (kWh)', rules = {}) {
 
 const readRoof = (rows) => read(rows, 'Meter reading (kWh),Export (kWh)');
 
-it('never loses energy outside a named gap', () => {
+it('never loses energy outside a named gap', async () => {
   const use = fc.array(fc.integer({ min: 1, max: 3000 }), { minLength: 96, maxLength: 96, size: 'max' });
   const outage = fc.tuple(
     fc.oneof(fc.constant(0), fc.integer({ min: 6, max: 95 })),
     fc.integer({ min: 1, max: 80 }),
   );
 
-  fc.assert(
+  await fc.assert(
     fc.property(use, outage, fc.constantFrom(...Object.keys(REGISTERS)), (hours, [from, length], habit) => {
       const until = habit === 'stands' && from > 0 ? 96 : Math.min(96, from + length);
       const { series, gaps } = read(buildColumns(hours, [from, until], habit));

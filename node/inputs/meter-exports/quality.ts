@@ -1,6 +1,5 @@
 /** Interprets the status that a file gives each value: measured, estimated, or no reading. */
 
-import { groupBy } from '../../platform/util/maps.ts';
 import type { Table } from '../tables/layout.ts';
 import { textAt, wordsOf } from '../tables/table.ts';
 
@@ -54,7 +53,7 @@ export function readQuality(
   const zeroCount = numbers.filter((value) => value === 0).length;
 
   for (const column of statusColumns) {
-    const groups = groupBy(filled, (index) => textAt(table.rows[index]!, column));
+    const groups = Map.groupBy(filled, (index) => textAt(table.rows[index]!, column));
     const isStatus = namesStatus(table.names[column]!);
 
     for (const [status, indexes] of groups) {

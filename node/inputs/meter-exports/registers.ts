@@ -33,7 +33,7 @@ export function rebin(intervals: readonly Interval[], stepMs: number, originMs =
       continue;
     }
 
-    for (let startMs = interval.startMs; startMs < interval.endMs; ) {
+    for (let startMs = interval.startMs; startMs < interval.endMs;) {
       const binMs = originMs + Math.floor((startMs - originMs) / stepMs) * stepMs;
       const endMs = Math.min(interval.endMs, binMs + stepMs);
       const wh = (interval.wh * (endMs - startMs)) / (interval.endMs - interval.startMs);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { HOUR_MS, MINUTE_MS } from '../../platform/util/time.ts';
 import { commonPeriod, resample } from './resample.ts';
@@ -12,7 +12,7 @@ const regular = (values: readonly (number | null)[], lengthMs = HOUR_MS, fromMs 
   );
 
 describe('resample', () => {
-  it('conserves whole Wh for any resolution, offset and gaps', () => {
+  it('conserves whole Wh for any resolution, offset and gaps', async () => {
     const lengths = fc.integer({ min: 1, max: 90 }).map((minutes) => minutes * MINUTE_MS);
     const property = fc.property(
       fc.array(fc.option(fc.nat(1e6))),
@@ -29,7 +29,7 @@ describe('resample', () => {
         expect(result.wh.every((wh) => Number.isInteger(wh) && wh >= 0)).toBe(true);
       },
     );
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
   });
 
   it('fills a gap from the same time of the nearest measured days', () => {

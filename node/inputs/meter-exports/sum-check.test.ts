@@ -1,5 +1,5 @@
 /** Ten days of hourly values beside their register. All values are invented. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { fillFromRegister } from './register-gaps.ts';
 import { intervalsOf, periodOf, seriesOf, totalWh } from './series.ts';
@@ -58,13 +58,13 @@ const lose =
   (hour) =>
     hour >= from && hour < until ? blank : use(hour);
 
-it('passes sound values, however their register is written', () => {
+it('passes sound values, however their register is written', async () => {
   const hours = fc.array(fc.oneof(fc.constant(0), fc.nat(900), fc.nat(11_000)), {
     minLength: 288,
     maxLength: 288,
   });
 
-  fc.assert(
+  await fc.assert(
     fc.property(hours, fc.constantFrom(...Object.values(WAYS)), (whs, way) => {
       const own = countWith((hour) => whs[hour + 24]);
       expect(
@@ -188,7 +188,7 @@ it('takes no plant whose values are a tenth for a series of new meters', () => {
   expect(check(tenth, (hour) => own(hour + 1)).mismatch).toBeDefined();
 });
 
-it('keeps every value, and counts no hour twice, whatever the outages', () => {
+it('keeps every value, and counts no hour twice, whatever the outages', async () => {
   const outage = fc.record({
     // A later reading must confirm the one that an outage repeats.
     from: fc.integer({ min: 1, max: 150 }),
@@ -197,7 +197,7 @@ it('keeps every value, and counts no hour twice, whatever the outages', () => {
     shows: fc.constantFrom('live', 'before', 'after', 'nothing'),
   });
 
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(outage, { maxLength: 4 }),
       fc.constantFrom(...Object.values(WAYS)),

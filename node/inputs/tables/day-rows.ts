@@ -1,5 +1,5 @@
 /** Turns a row per day, with a column per time of day or numbered interval, into a row per interval. */
-import { getOrInsert, groupBy } from '../../platform/util/maps.ts';
+import { getOrInsert } from '../../platform/util/maps.ts';
 import { DAY_MS, HOUR_MS } from '../../platform/util/time.ts';
 import { isNumeric } from './numbers.ts';
 import { type Cell, checkGridSize, checkRowWidth, type Grid, type Row, textAt, wordsOf } from './table.ts';
@@ -152,7 +152,7 @@ export function dayRowsToTimes(grid: Grid): Grid {
   // When clocks go back, one row runs to 03:00 summer time and another from 02:00 winter time, padded with zeros.
   const isSummerPart = (row: Row) =>
     slots.every((slot) => slot.timeMs < 3 * HOUR_MS || !hasEnergy(row, slot));
-  const byDay = groupBy(days, (row) => pickKeys(row).join());
+  const byDay = Map.groupBy(days, (row) => pickKeys(row).join());
   const rows = [...byDay.values()].flatMap((parts) => {
     const summer = parts.length === 2 ? parts.find(isSummerPart) : undefined;
     if (summer === undefined) return parts.flatMap((row) => expand(row));

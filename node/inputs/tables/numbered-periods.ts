@@ -1,7 +1,6 @@
 /** Periods numbered from 1 within a local day, which has 23, 24 or 25 hours. */
 
 import { firstInstantAt } from '../../platform/time/time-zone.ts';
-import { groupBy } from '../../platform/util/maps.ts';
 import { DAY_MS, HOUR_MS } from '../../platform/util/time.ts';
 import { parseNumber } from './numbers.ts';
 import { type Row, TableError, textAt } from './table.ts';
@@ -103,7 +102,7 @@ export function countedPeriods(rows: readonly Row[], midnights: readonly number[
   const unordered = midnights.findIndex((midnight, i) => midnight < midnights[i - 1]!);
   if (unordered >= 0) throw refuse(unordered, 'the days are not in ascending order');
 
-  const days = groupBy([...midnights.keys()], (index) => midnights[index]!);
+  const days = Map.groupBy([...midnights.keys()], (index) => midnights[index]!);
 
   // Half a day of quarter-hours has as many rows as a day of half-hours, so all days must agree.
   const most = [...days.values()].reduce((count, { length }) => Math.max(count, length), 0);

@@ -1,5 +1,5 @@
 import { truncateSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { findTable } from './layout.ts';
 import { readNumbers } from './numbers.ts';
@@ -37,16 +37,19 @@ describe('text tables', () => {
     expect(() => findTable(read(text))).toThrow(expect.objectContaining({ line }));
   });
 
-  it.each(['en-US', 'de-DE', 'de-CH', 'fr-FR', 'sv-SE'])('reads numbers as %s writes them', (locale) => {
-    const { format } = new Intl.NumberFormat(locale);
-    const property = fc.property(fc.array(fc.integer({ min: -9999, max: 9999 })), (numbers) => {
-      const values = [0.5, ...numbers.flatMap((n) => [n, n / 1000, n * 1000.25])];
-      expect(readNumbers(read(values.map((value) => `2025-01-15;${format(value)}`).join('\n')), 1)).toEqual(
-        values,
-      );
-    });
-    fc.assert(property, { seed: 1, numRuns: 20 });
-  });
+  it.each(['en-US', 'de-DE', 'de-CH', 'fr-FR', 'sv-SE'])(
+    'reads numbers as %s writes them',
+    async (locale) => {
+      const { format } = new Intl.NumberFormat(locale);
+      const property = fc.property(fc.array(fc.integer({ min: -9999, max: 9999 })), (numbers) => {
+        const values = [0.5, ...numbers.flatMap((n) => [n, n / 1000, n * 1000.25])];
+        expect(readNumbers(read(values.map((value) => `2025-01-15;${format(value)}`).join('\n')), 1)).toEqual(
+          values,
+        );
+      });
+      await fc.assert(property, { seed: 1, numRuns: 20 });
+    },
+  );
 });
 
 describe('workbooks', () => {

@@ -64,14 +64,7 @@ export const MAX_CELLS = 8_000_000;
 
 /** A choice that the importer can offer when a file is ambiguous. */
 export type TableOption =
-  | 'timeZone'
-  | 'timeFormat'
-  | 'dateOrder'
-  | 'decimalMark'
-  | 'sheet'
-  | 'column'
-  | 'unit'
-  | 'series';
+  'timeZone' | 'timeFormat' | 'dateOrder' | 'decimalMark' | 'sheet' | 'column' | 'unit' | 'series';
 
 /** A fault in a file's content. Each importer adds the path, its error code and its name for `option`. */
 export class TableError extends Error {

@@ -5,7 +5,7 @@ import { cleanText, type TableError } from './table.ts';
 
 /** The parser needs about 40 bytes for each character of a text. */
 function hasLongText(xml: string): boolean {
-  for (let at = 0; at + MIB < xml.length; ) {
+  for (let at = 0; at + MIB < xml.length;) {
     const next = xml.lastIndexOf('<', at + MIB);
     if (next <= at) return true;
     at = next;

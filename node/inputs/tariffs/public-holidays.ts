@@ -17,8 +17,7 @@ export interface HolidayQuery {
 
 /** Days since 1970-01-01, or the first unknown place and the valid codes at its level. */
 export type HolidayReply =
-  | { readonly days: number[] }
-  | { readonly unknown: string; readonly known: string[] };
+  { readonly days: number[] } | { readonly unknown: string; readonly known: string[] };
 
 const TIMEOUT_MS = 60_000;
 const replies = new Map<string, HolidayReply>();

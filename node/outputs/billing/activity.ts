@@ -1,7 +1,6 @@
 /** Reads and adds up the pages of `billing_getActivity`. Also runs in the browser. */
 
 import type { ParamsInput, Result } from '../../daemon/rpc/schema/methods.ts';
-import { groupBy } from '../../platform/util/maps.ts';
 
 export type Activity = Result<'billing_getActivity'>['items'][number];
 
@@ -30,7 +29,7 @@ export const addKnown = <T extends Record<string, unknown>>(a: T | null, b: T | 
   a && b ? addFields(a, b) : (a ?? b);
 
 function addTotals(a: Activity['totals'], b: Activity['totals']): Activity['totals'] {
-  const byKind = groupBy([...a.kinds, ...b.kinds], ({ kind }) => kind);
+  const byKind = Map.groupBy([...a.kinds, ...b.kinds], ({ kind }) => kind);
   const kinds = [...byKind.values()].map((rows) => rows.reduce(addFields));
   return { ...addFields(a, b), kinds, tariff: addKnown(a.tariff, b.tariff) };
 }

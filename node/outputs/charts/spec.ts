@@ -107,9 +107,4 @@ export interface Table {
 }
 
 export type ChartSpec =
-  | XyChart
-  | IntervalChart
-  | HeatMap
-  | MapChart
-  | TreeChart
-  | ({ readonly kind: 'table' } & Table);
+  XyChart | IntervalChart | HeatMap | MapChart | TreeChart | ({ readonly kind: 'table' } & Table);

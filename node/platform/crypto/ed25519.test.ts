@@ -1,5 +1,5 @@
 import { ed25519 } from '@noble/curves/ed25519.js';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { isAcceptableKey, type Verifier, verifySignature } from '../../chain/protocol/signing.ts';
 import vectors from '../../chain/protocol/vectors/mixed-order.json' with { type: 'json' };
@@ -32,8 +32,8 @@ describe.each(Object.entries(verifiers))('the %s verifier', (_name, verifier) =>
     expect(verifySignature(verifier, signed)).toBe(valid);
   });
 
-  it('accepts an ordinary signature, but not with a flipped bit or an arbitrary key', () => {
-    fc.assert(
+  it('accepts an ordinary signature, but not with a flipped bit or an arbitrary key', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ minLength: 32, maxLength: 32 }), fc.nat(511), (bytes, bit) => {
         const { publicKey, sign } = signerFromSeed(bytes);
         const signature = sign(bytes);
@@ -47,16 +47,19 @@ describe.each(Object.entries(verifiers))('the %s verifier', (_name, verifier) =>
   });
 });
 
-it.each(hasSodium ? (['node', 'sodium'] as const) : (['node'] as const))('%s signs as noble does', (name) => {
-  fc.assert(
-    fc.property(fc.uint8Array({ minLength: 32, maxLength: 32 }), fc.uint8Array(), (seed, message) => {
-      const { publicKey, sign } = SIGNERS[name](seed);
-      expect(publicKey).toEqual(ed25519.getPublicKey(seed));
-      expect([sign(message), sign(seed)]).toEqual([ed25519.sign(message, seed), ed25519.sign(seed, seed)]);
-    }),
-    { seed: 12, numRuns: 30 },
-  );
-});
+it.each(hasSodium ? (['node', 'sodium'] as const) : (['node'] as const))(
+  '%s signs as noble does',
+  async (name) => {
+    await fc.assert(
+      fc.property(fc.uint8Array({ minLength: 32, maxLength: 32 }), fc.uint8Array(), (seed, message) => {
+        const { publicKey, sign } = SIGNERS[name](seed);
+        expect(publicKey).toEqual(ed25519.getPublicKey(seed));
+        expect([sign(message), sign(seed)]).toEqual([ed25519.sign(message, seed), ed25519.sign(seed, seed)]);
+      }),
+      { seed: 12, numRuns: 30 },
+    );
+  },
+);
 
 describe('a library that verifies with the cofactor', () => {
   it('is replaced by node:crypto, with a warning', () => {

@@ -1,4 +1,4 @@
-/** Loads a CommonJS bundle with V8's compiled code from an earlier run, which Node 20 cannot do by itself. */
+/** Loads a CommonJS bundle with V8's compiled code from an earlier run; it includes the functions that the run compiled lazily. */
 import { createRequire } from 'node:module';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -62,8 +62,8 @@ export function loadBundle<Exports>(url: URL, cacheName: string): LoadedBundle<E
   };
 
   if (process.env.WATTMESH_DEBUG) process.setSourceMapsEnabled(true);
-  // Only Node's own loader applies source maps. Node 21 to 22.1 have no CRC-32.
-  if (process.sourceMapsEnabled || zlib.crc32 === undefined) {
+  // Only Node's own loader applies source maps.
+  if (process.sourceMapsEnabled) {
     return { exports: evaluate(require(path).run), saveCache() {} };
   }
 

@@ -1,8 +1,8 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { csvText } from './csv-output.ts';
 
-it('writes every number as JavaScript prints it', () => {
+it('writes every number as JavaScript prints it', async () => {
   const decimal = fc.tuple(fc.maxSafeInteger(), fc.nat(16)).map(([whole, digits]) => whole / 10 ** digits);
   const short = fc.tuple(fc.integer(), fc.nat(9)).map(([whole, digits]) => whole / 10 ** digits);
   const cell = fc.oneof(
@@ -15,5 +15,5 @@ it('writes every number as JavaScript prints it', () => {
   const property = fc.property(fc.array(cell, { minLength: 40, maxLength: 400 }), (cells) => {
     expect(csvText(cells.map(String), [cells], { header: false })).toBe(`${cells.join(',')}\n`);
   });
-  fc.assert(property, { seed: 1, numRuns: 150 });
+  await fc.assert(property, { seed: 1, numRuns: 150 });
 });

@@ -1,5 +1,5 @@
 import { stringify } from 'csv-stringify/sync';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { csvText, unescapeFormula } from './csv-output.ts';
 
@@ -16,13 +16,13 @@ it('leaves numbers and ordinary text as they are', () => {
   expect(unescapeFormula("'s")).toBe("'s");
 });
 
-it('quotes and escapes as csv-stringify does', () => {
+it('quotes and escapes as csv-stringify does', async () => {
   const text = fc.string({
     unit: fc.constantFrom(...'aé ,;"\'\r\n\t-=+@\uFF1D\uFF0B\uFF0D\uFF20'),
     maxLength: 4,
   });
   const cell = fc.oneof(text, text, fc.double(), fc.bigInt(), fc.boolean(), fc.constant(null));
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(text, { minLength: 1, maxLength: 4 }),
       fc.array(fc.array(cell, { minLength: 1, maxLength: 4 })),

@@ -10,8 +10,8 @@ import { shellWord } from '../util/shell-word.ts';
 /** The group "nogroup". */
 const NO_GROUP = 65_534;
 
-/** The system refuses in a container without capabilities. Node.js 20 does if it may use io_uring, as on Debian 13. */
-const FIXED_IDS = ['EPERM', 'EINVAL', 'ERR_INVALID_STATE', 'ERR_WORKER_UNSUPPORTED_OPERATION'];
+/** The system refuses in a container without capabilities. */
+const FIXED_IDS = ['EPERM', 'EINVAL', 'ERR_WORKER_UNSUPPORTED_OPERATION'];
 
 export interface Owner {
   readonly uid: number;

@@ -1,6 +1,6 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { truncateSync, writeFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { IS_WINDOWS } from '../util/testing/platform.ts';
 import { decodeText, MIB, readFileLimited } from './read-file.ts';
@@ -32,9 +32,9 @@ describe('readFileLimited', () => {
 });
 
 describe('decodeText', () => {
-  it('recognises every Unicode encoding, with or without a byte order mark', () => {
+  it('recognises every Unicode encoding, with or without a byte order mark', async () => {
     const names = fc.string({ unit: 'grapheme-composite', maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(names, fc.constantFrom('', '\uFEFF'), (name, mark) => {
         const text = `{"neighbourhood": "${name}"}`;
         const wide = Buffer.from(mark + text, 'utf16le');

@@ -95,9 +95,7 @@ function detectEncoding(bytes: Uint8Array): TextEncoding {
 /** Decodes UTF-8 or UTF-16, dropping any byte order mark; anything else is read as Windows-1252. Never throws. */
 export function decodeText(bytes: Uint8Array): { text: string; encoding: TextEncoding } {
   const encoding = detectEncoding(bytes);
-  // Unless it streams, Node 20 decodes Windows-1252 as Latin-1, which has no euro sign.
-  const text = new TextDecoder(encoding).decode(bytes, { stream: encoding === 'windows-1252' });
-  return { text, encoding };
+  return { text: new TextDecoder(encoding).decode(bytes), encoding };
 }
 
 /** The decoded text of a file. Throws like `readFileLimited`. */

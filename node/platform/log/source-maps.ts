@@ -37,7 +37,7 @@ function readNumber(mappings: string, cursor: Cursor): number {
 function readLine(mappings: string, cursor: Cursor, lastColumn = Number.POSITIVE_INFINITY): void {
   const hasField = () => (DIGITS[mappings.charCodeAt(cursor.offset)] ?? -1) >= 0;
 
-  for (let column = 0; hasField(); ) {
+  for (let column = 0; hasField();) {
     column += readNumber(mappings, cursor);
     if (column > lastColumn) return;
 

@@ -1,4 +1,3 @@
-import '../util/polyfill.ts';
 import { Worker } from 'node:worker_threads';
 import { WattmeshError } from '../util/errors.ts';
 import type { FromWorker, ToWorker, WorkerSettings } from './messages.ts';

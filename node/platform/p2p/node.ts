@@ -1,4 +1,3 @@
-import '../util/polyfill.ts';
 import { noise } from '@chainsafe/libp2p-noise';
 import type { circuitRelayServer, circuitRelayTransport } from '@libp2p/circuit-relay-v2';
 import { type Identify, identify } from '@libp2p/identify';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { COMMIT_BYTES, type CommitRecord, decodeCommit, encodeCommit } from './commit.ts';
 
@@ -59,8 +59,8 @@ describe('commit record', () => {
     expect(() => encodeCommit({ ...sample, finalId: new Uint8Array(31) })).toThrow('32 bytes');
   });
 
-  it('round-trips, including at its limits', () => {
-    fc.assert(
+  it('round-trips, including at its limits', async () => {
+    await fc.assert(
       fc.property(commits, (commit) => {
         expect(decodeCommit(encodeCommit(commit))).toEqual(commit);
       }),
@@ -71,8 +71,8 @@ describe('commit record', () => {
     }
   });
 
-  it('decodes only canonical encodings', () => {
-    fc.assert(
+  it('decodes only canonical encodings', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ minLength: COMMIT_BYTES, maxLength: COMMIT_BYTES }), (bytes) => {
         const commit = decodeCommit(bytes);
         if (commit !== null) expect(encodeCommit(commit)).toEqual(bytes);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compareBytes } from '../util/bytes.ts';
 import {
@@ -34,8 +34,8 @@ describe('layout', () => {
     for (const prefix of prefixes) expect(prefix > 0 && prefix < 0xff).toBe(true);
   });
 
-  it('parses every key that it builds', () => {
-    fc.assert(
+  it('parses every key that it builds', async () => {
+    await fc.assert(
       fc.property(heights, ids, (height, id) => {
         for (const [family, build] of Object.entries(byHeight)) {
           expect(parseKey(build(height, id))).toEqual({ family, height, id });
@@ -63,8 +63,8 @@ describe('layout', () => {
     expect(parseKey(Uint8Array.of(0xee))).toBeNull();
   });
 
-  it('sorts by height, then by id', () => {
-    fc.assert(
+  it('sorts by height, then by id', async () => {
+    await fc.assert(
       fc.property(heights, heights, ids, ids, (a, b, idA, idB) => {
         for (const build of Object.values(byHeight)) {
           const order = Math.sign(compareBytes(build(a, idA), build(b, idB)));

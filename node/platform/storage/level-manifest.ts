@@ -15,7 +15,7 @@ export function currentLogNumber(manifest: Uint8Array): number {
   let head: number[] = [];
   for (let start = 0; start < manifest.length; start += BLOCK_BYTES) {
     const block = manifest.subarray(start, start + BLOCK_BYTES);
-    for (let at = 0; at + HEADER_BYTES <= block.length; ) {
+    for (let at = 0; at + HEADER_BYTES <= block.length;) {
       const type = block[at + 6];
       const end = at + HEADER_BYTES + block[at + 4]! + 256 * block[at + 5]!;
       if (type === FRAGMENT.padding || end > block.length) break;

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodeRecord, encodeRecord, RECORD_OVERHEAD_BYTES } from './record.ts';
 
@@ -28,8 +28,8 @@ describe('record', () => {
     expect(decodeRecord(key, expected)).toEqual(payload);
   });
 
-  it('returns the payload, also from the middle of a larger buffer', () => {
-    fc.assert(
+  it('returns the payload, also from the middle of a larger buffer', async () => {
+    await fc.assert(
       fc.property(keys, payloads, (key, payload) => {
         const record = encodeRecord(key, payload);
         expect(decodeRecord(key, record)).toEqual(payload);
@@ -40,8 +40,8 @@ describe('record', () => {
     );
   });
 
-  it('refuses any changed byte, any other length and any other key', () => {
-    fc.assert(
+  it('refuses any changed byte, any other length and any other key', async () => {
+    await fc.assert(
       fc.property(keys, payloads, fc.nat(), fc.integer({ min: 1, max: 255 }), (key, payload, where, mask) => {
         const record = encodeRecord(key, payload);
         const changed = record.slice();

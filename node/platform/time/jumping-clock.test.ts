@@ -1,4 +1,3 @@
-import '../util/polyfill.ts';
 import { setImmediate } from 'node:timers/promises';
 import { expect, it, vi } from 'vitest';
 import { createJumpingClock } from './jumping-clock.ts';

@@ -38,11 +38,8 @@ interface State {
   isScheduled: boolean;
 }
 
-/** The socket and file events that this thread has handled; undefined in Node.js 21 to 22.7. */
-export function countIoEvents(): number | undefined {
-  const timing = performance as { nodeTiming?: { uvMetricsInfo?: { events: number } } };
-  return timing.nodeTiming?.uvMetricsInfo?.events;
-}
+/** The socket and file events that this thread has handled. */
+const countIoEvents = (): number => performance.nodeTiming.uvMetricsInfo.events;
 
 function schedule(state: State): void {
   if (state.isScheduled) return;
@@ -89,7 +86,7 @@ function takeTurn(state: State): void {
     return;
   }
 
-  const events = countIoEvents()!;
+  const events = countIoEvents();
   state.quietTurns = events === state.events && state.holds === 0 ? state.quietTurns + 1 : 0;
   state.events = events;
   state.busySinceMs ??= performance.now();

@@ -1,11 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { centralEuropeanTime, daysFromCivil, utcTime } from './calendar.ts';
 import { DAY_MS } from './time.ts';
 
 describe('calendar', () => {
-  it('agrees with the platform on every field of UTC', () => {
-    fc.assert(
+  it('agrees with the platform on every field of UTC', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: Date.UTC(1900, 0, 1), max: Date.UTC(2199, 11, 31) }), (utcMs) => {
         const date = new Date(utcMs);
         const year = date.getUTCFullYear();

@@ -9,10 +9,3 @@ export function getOrInsert<K, V>(map: Cache<K, V>, key: K, make: () => V): V {
   map.set(key, made);
   return made;
 }
-
-/** Like `Map.groupBy`, which Node.js 20 lacks. */
-export function groupBy<K, T>(items: readonly T[], keyOf: (item: T) => K): Map<K, T[]> {
-  const groups = new Map<K, T[]>();
-  for (const item of items) getOrInsert(groups, keyOf(item), () => []).push(item);
-  return groups;
-}

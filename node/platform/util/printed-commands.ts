@@ -5,13 +5,7 @@
 
 /** What a command addresses, which decides the options that it takes. */
 export type Addressee =
-  | 'node'
-  | 'regulator'
-  | 'stopped-node'
-  | 'folder'
-  | 'testnet'
-  | 'testnet-node'
-  | 'report';
+  'node' | 'regulator' | 'stopped-node' | 'folder' | 'testnet' | 'testnet-node' | 'report';
 
 /** The options that select an addressee, each after a space. */
 export type FormatAddress = (addressee: Addressee) => string;

@@ -2,8 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 import {
   HEAP_GROWTH,
+  LATE_OPTIMISATION,
   LESS_INLINING,
-  listLateOptimisationFlags,
   listPacedFlags,
   ONE_WORKER_THREAD,
   SERIAL_SCAVENGE,
@@ -18,7 +18,7 @@ it('this version of V8 knows every flag', () => {
     ONE_WORKER_THREAD,
     ...Object.values(HEAP_GROWTH),
     ...listPacedFlags(64),
-    ...listLateOptimisationFlags(process.versions.v8),
+    ...LATE_OPTIMISATION,
   ];
 
   expect(start(flags)).toMatchObject({ status: 0, stderr: '' });

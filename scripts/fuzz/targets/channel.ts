@@ -13,7 +13,7 @@ const MAX_PAYLOAD_BYTES = 100;
 function parseWhole(bytes: Buffer): { frames: string[]; end: string } {
   const frames: string[] = [];
 
-  for (let rest = bytes; rest.length > 0; ) {
+  for (let rest = bytes; rest.length > 0;) {
     if (rest.length < 10 || rest.length < 10 + rest[9]!) return { frames, end: 'truncated' };
 
     const [length, kind, nameLength] = [rest.readUInt32BE(), rest[8]!, rest[9]!];

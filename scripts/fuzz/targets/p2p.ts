@@ -1,7 +1,7 @@
 /** Peer input other than SSZ values: addresses, the `peers` response and stream frames. */
 
 import type { Stream } from '@libp2p/interface';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createAddressBook } from '../../../node/platform/p2p/addresses/address-book.ts';
 import {
   decodeAddresses,
@@ -140,7 +140,7 @@ function streamOf(parts: readonly Uint8Array[]): Stream {
 function framesOf(bytes: Uint8Array): { frames: Uint8Array[]; end: 'oversized' | 'truncated' } {
   const frames: Uint8Array[] = [];
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     if (at + 4 > bytes.length) return { frames, end: 'truncated' };
     const length = view.getUint32(at, false);
     if (length > MAX_FRAME_BYTES) return { frames, end: 'oversized' };

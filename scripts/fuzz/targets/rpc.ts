@@ -1,7 +1,7 @@
 /** Fuzzes JSON-RPC: request bodies against a node's handlers, WebSocket messages, and raw bytes on the port. */
 import { connect } from 'node:net';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { encode, transactionId } from '../../../node/chain/protocol/codec.ts';
 import { Transaction } from '../../../node/chain/protocol/types.ts';
 import { createHandlers } from '../../../node/daemon/api/index.ts';

@@ -1,5 +1,5 @@
 /** On-disk formats around the SSZ values: record frames, the commit record and keys. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decodeCommit, encodeCommit } from '../../../node/platform/storage/commit.ts';
 import {
   abandonedKey,

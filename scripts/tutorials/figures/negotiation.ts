@@ -7,7 +7,6 @@ import { requireChecks } from '../../../node/lab/studies/community/checks.ts';
 import { simulateCommunity } from '../../../node/lab/studies/community/run.ts';
 import { shareProRata } from '../../../node/lab/studies/savings/pro-rata.ts';
 import { parseCsv } from '../../../node/outputs/reports/html/chain.ts';
-import { groupBy } from '../../../node/platform/util/maps.ts';
 import { mean, meanBy } from '../../../node/platform/util/statistics.ts';
 import { sum } from '../../../node/platform/util/sums.ts';
 import type { Shell } from '../follow.ts';
@@ -102,7 +101,7 @@ type StepRow = Record<(typeof STEP_COLUMNS)[number], string>;
 /** Each home's saving in EUR if the stand-alone flows were shared pro rata. The pool price halves the gain. */
 function sumNettingSavings(rows: readonly StepRow[]): Map<string, number> {
   const savings = new Map<string, number>();
-  for (const homes of groupBy(rows, ({ step }) => step).values()) {
+  for (const homes of Map.groupBy(rows, ({ step }) => step).values()) {
     const buy = Number(homes[0]!.grid_buy_micro_eur_per_kwh);
     const sell = Number(homes[0]!.grid_sell_micro_eur_per_kwh);
     const gain = Number(homes[0]!.pool_price_micro_eur_per_kwh) - sell;

@@ -36,7 +36,7 @@ export const killMinority: Scenario = {
 
     // A quorum remains, unless the testnet is too small to spare any miner.
     const minority = Math.min(MAX_DOWN, Math.max(1, countSpareMiners(context.miners.length)));
-    for (let left = context.kills; left > 0; ) {
+    for (let left = context.kills; left > 0;) {
       const victims = draw(rng, names, 1 + rng.below(Math.min(minority, left)));
       const startMs = performance.now();
       for (const name of victims) await net.kill(name);

@@ -174,7 +174,7 @@ export function drawActions(given: Pick<Storm, 'rng' | 'nodes' | 'canPause'>, mi
   const { rng, actions } = storm;
   const endSeconds = Math.ceil(60 * minutes);
 
-  for (let nowSeconds = 0; nowSeconds < endSeconds; ) {
+  for (let nowSeconds = 0; nowSeconds < endSeconds;) {
     const target = pick(rng, listFree(storm, ['start', 'resume', 'skew']));
     const fault = target && drawFault(storm, target.name);
     if (fault && isPossible(storm, fault, target)) {

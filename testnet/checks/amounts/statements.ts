@@ -7,7 +7,6 @@ import type { ReferenceState } from '../../../node/lab/simulation/reference/mode
 import { balanceNanoEur } from '../../../node/lab/simulation/reference/money.ts';
 import { listReferenceLines, sumLine } from '../../../node/lab/simulation/reference/statement.ts';
 import { hasCode, ignoreCodes, WattmeshError } from '../../../node/platform/util/errors.ts';
-import { groupBy } from '../../../node/platform/util/maps.ts';
 import { sumBigints } from '../../../node/platform/util/sums.ts';
 import { mapNodes } from '../patient-call.ts';
 import type { Audit, Witness } from './blocks.ts';
@@ -94,12 +93,12 @@ async function auditStatement(books: Books, node: Witness, account: Account): Pr
 /** Takes the steps up to `toStep` out of the books. Balances come from the model's ledger, not from these lines. */
 function closeAccounts(books: Books, state: ReferenceState, toStep: number): Account[] {
   const isDue = ({ step }: { step: number }): boolean => step <= toStep;
-  const lines = groupBy(books.lines.filter(isDue), ({ member }) => member);
-  const readings = groupBy(books.readings.filter(isDue), ({ member }) => member);
+  const lines = Map.groupBy(books.lines.filter(isDue), ({ member }) => member);
+  const readings = Map.groupBy(books.readings.filter(isDue), ({ member }) => member);
 
   books.lines = books.lines.filter((line) => !isDue(line));
   books.readings = books.readings.filter((line) => !isDue(line));
-  const later = groupBy(books.lines, ({ member }) => member);
+  const later = Map.groupBy(books.lines, ({ member }) => member);
 
   return state.members.map((_, member) => ({
     member,

@@ -6,7 +6,6 @@ import { WattmeshError } from '../../../node/platform/util/errors.ts';
 import { usageError } from '../../../node/platform/util/usage-error.ts';
 import { resolveLinks } from '../../launcher/locate.ts';
 import { readPacedMark, writePacedMark } from '../../launcher/paced-mark.ts';
-import { requireJumpingClock } from '../../launcher/single-process.ts';
 import { findTestnet } from '../../launcher/state.ts';
 import { nameNewFolder, testnetExistsError, type UpNode, type UpOptions } from '../../launcher/up.ts';
 import type { Network } from '../network.ts';
@@ -111,7 +110,6 @@ export async function restorePaced(from: string, options: RestoreOptions): Promi
   const mark = readPacedMark(saved.dir) ?? { singleProcess: false, manualClock: !options.paced };
   const singleProcess = options.singleProcess || mark.singleProcess;
   const manualClock = options.manualClock || mark.manualClock;
-  if (singleProcess) requireJumpingClock();
 
   const wasThere = existsSync(dir);
   try {

@@ -23,8 +23,7 @@ import type { Effect, Now } from '../events.ts';
 import { REQUEST_TIMEOUT_MS } from '../sync-requests.ts';
 
 export type Call =
-  | { type: 'request'; protocol: Protocol; bytes: Uint8Array }
-  | { type: 'loadState'; height: number };
+  { type: 'request'; protocol: Protocol; bytes: Uint8Array } | { type: 'loadState'; height: number };
 
 /** A coroutine that yields calls and receives their responses; null: no response. */
 export type Task<T> = Generator<Call, T, Uint8Array | null>;

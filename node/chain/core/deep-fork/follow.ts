@@ -103,7 +103,7 @@ function* loadOrigin({ chain }: Source, forkHeight: number): Task<Executed | nul
  */
 function* executeAll(download: Download, nodes: readonly HeaderNode[]): Task<boolean> {
   const { source, rival } = download;
-  for (let done = 0; done < nodes.length; ) {
+  for (let done = 0; done < nodes.length;) {
     const wanted = nodes.slice(done, done + MAX_BLOCKS);
     const request = encode(
       BlocksRequest,

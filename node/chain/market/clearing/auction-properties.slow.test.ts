@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Genesis } from '../../protocol/types.ts';
 import { callAuction } from '../order-book.ts';
@@ -32,9 +32,9 @@ it('numbers the rules as the genesis does', () => {
 });
 
 describe.each(Object.entries(RULES))('%s', (name, rule) => {
-  it('conserves energy and respects orders, limits and fees', () => {
+  it('conserves energy and respects orders, limits and fees', async () => {
     let across = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(markets(24), (market) => {
         const { rows, fees } = market;
         const { fills, filledWh, tradedWh, zonePriceMicroEurPerKwh } = run(rule, market);
@@ -70,8 +70,8 @@ describe.each(Object.entries(RULES))('%s', (name, rule) => {
     expect(across).toBeGreaterThan(100);
   });
 
-  it('states the mean price of every zone, rounded down', () => {
-    fc.assert(
+  it('states the mean price of every zone, rounded down', async () => {
+    await fc.assert(
       fc.property(markets(16), (market) => {
         const { fills, zonePriceMicroEurPerKwh } = run(rule, market);
         for (const [zone, price] of zonePriceMicroEurPerKwh.entries()) {
@@ -95,8 +95,8 @@ describe.each(Object.entries(RULES))('%s', (name, rule) => {
     );
   });
 
-  it('is deterministic and does not modify the book', () => {
-    fc.assert(
+  it('is deterministic and does not modify the book', async () => {
+    await fc.assert(
       fc.property(markets(16), (market) => {
         const book = createBook(market.rows);
         expect(rule(book, termsOf(market))).toEqual(rule(book, termsOf(market)));
@@ -106,7 +106,7 @@ describe.each(Object.entries(RULES))('%s', (name, rule) => {
     );
   });
 
-  it('permutes its results with the rows', () => {
+  it('permutes its results with the rows', async () => {
     const all = markets(20).map((market) => {
       if (!BY_ROW.has(name)) return market;
       // Distinct limits, because the rule breaks ties by row.
@@ -120,7 +120,7 @@ describe.each(Object.entries(RULES))('%s', (name, rule) => {
     const shuffled = all.chain((market) =>
       fc.tuple(fc.constant(market), fc.shuffledSubarray(market.rows, { minLength: market.rows.length })),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(shuffled, ([market, rows]) => {
         const straight = run(rule, market);
         const moved = run(rule, { ...market, rows });
@@ -136,8 +136,8 @@ describe.each(Object.entries(RULES))('%s', (name, rule) => {
 
 it.each(['pairwise-midpoint', 'trade-reduction'] as const)(
   '%s: ranks move at most 1 Wh unless limits tie',
-  (name) => {
-    fc.assert(
+  async (name) => {
+    await fc.assert(
       fc.property(markets(16), (market) => {
         // The limits differ by more than any fees.
         const rows = market.rows.map((row, i) => ({
@@ -156,7 +156,7 @@ it.each(['pairwise-midpoint', 'trade-reduction'] as const)(
 );
 
 describe.each(['kda', 'mid-market-rate'] as const)('%s after relabelling', (name) => {
-  it("changes no order's fill by more than 1 Wh, within a zone, across zones or in total", () => {
+  it("changes no order's fill by more than 1 Wh, within a zone, across zones or in total", async () => {
     // Few distinct energies, and limits on either side of the price plus its leg: remainders are often tied.
     const tied = markets(24).map((market) => ({
       ...market,
@@ -188,7 +188,7 @@ describe.each(['kda', 'mid-market-rate'] as const)('%s after relabelling', (name
       return { filledWh, acrossWh, homeWh: acrossWh.map((wh, row) => filledWh[row]! - wh) };
     };
     let moved = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(relabelled, ([market, ranks]) => {
         const rows = market.rows.map((row, i) => ({ ...row, rank: ranks[i]! }));
         const before = energyOf(market);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createBook } from './book.ts';
 import { ASK, BID } from './interface.ts';
@@ -29,8 +29,8 @@ function twoPointers({ rows }: Market) {
 }
 
 describe('pairwise-midpoint', () => {
-  it('matches the published rule without fees', () => {
-    fc.assert(
+  it('matches the published rule without fees', async () => {
+    await fc.assert(
       fc.property(markets(24), (market) => {
         const fees = market.fees.map(() => 0);
         const { fills } = pairwiseMidpoint(createBook(market.rows), termsOf({ ...market, fees }));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { AuctionRule } from './auction.ts';
 import { createBook } from './book.ts';
@@ -62,8 +62,8 @@ describe('pairwise-midpoint', () => {
   it.each([
     ['pairwise-midpoint', pairwiseMidpoint],
     ['pay-as-bid', payAsBid],
-  ] as const)('%s leaves no pair that could still trade', (_name, rule) => {
-    fc.assert(
+  ] as const)('%s leaves no pair that could still trade', async (_name, rule) => {
+    await fc.assert(
       fc.property(markets(20), (market) => {
         const book = createBook(market.rows);
         const { filledWh } = rule(book, termsOf(market));

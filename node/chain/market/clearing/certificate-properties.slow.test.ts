@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createBook } from './book.ts';
 import type { Certificate } from './certificate.ts';
@@ -21,10 +21,10 @@ const copy = (certificate: Certificate): Certificate => ({
 });
 
 describe('checkCertificate', () => {
-  it('accepts every clearing', () => {
+  it('accepts every clearing', async () => {
     let crossed = 0;
     let alone = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(certified(40), ({ book, terms, certificate }) => {
         expect(checkCertificate(book, terms, certificate)).toEqual([]);
         if (certificate.zones.some((zone) => zone.netImportWh !== 0)) crossed++;
@@ -35,8 +35,8 @@ describe('checkCertificate', () => {
     expect(Math.min(crossed, alone)).toBeGreaterThan(300);
   });
 
-  it('finds one changed fill and names that order, and no other', () => {
-    fc.assert(
+  it('finds one changed fill and names that order, and no other', async () => {
+    await fc.assert(
       fc.property(certified(24), fc.nat(), fc.integer({ min: 1, max: 9 }), (of, pick, add) => {
         const rows = [...of.book.energyWh.keys()].filter((row) => of.book.energyWh[row] !== 0);
         if (rows.length === 0) return;
@@ -54,9 +54,9 @@ describe('checkCertificate', () => {
     );
   });
 
-  it('finds two swapped fills and names both', () => {
+  it('finds two swapped fills and names both', async () => {
     let swaps = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(certified(24), fc.nat(), fc.nat(), (of, first, second) => {
         const rows = of.certificate.filledWh.length;
         if (rows === 0) return;
@@ -77,9 +77,9 @@ describe('checkCertificate', () => {
     expect(swaps).toBeGreaterThan(100);
   });
 
-  it('finds 1 Wh moved between two orders of a side and names both', () => {
+  it('finds 1 Wh moved between two orders of a side and names both', async () => {
     let moves = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(certified(24), fc.nat(), fc.nat(), ({ book, terms, certificate: genuine }, from, to) => {
         const sameSide = (side: number) => [...genuine.filledWh.keys()].filter((i) => book.side[i] === side);
         const givers = [...genuine.filledWh.keys()].filter((i) => genuine.filledWh[i]! > 0);
@@ -104,32 +104,36 @@ describe('checkCertificate', () => {
     expect(moves).toBeGreaterThan(300);
   });
 
-  it('finds any other balanced fills, even with matching figures', () => {
+  it('finds any other balanced fills, even with matching figures', async () => {
     // Another market's clearing of the same energies: a self-consistent certificate for other limits.
-    fc.assert(
-      fc.property(markets(10), fc.infiniteStream(fc.integer({ min: -5, max: 6 })), (market, limits) => {
-        const terms = termsOf(market);
-        const book = createBook(market.rows);
-        const other = createBook(
-          market.rows.map((row) => ({ ...row, limitMicroEurPerKwh: limits.next().value })),
-        );
-        const forged = buildCertificate(other, clearKda(other, terms.tariff), terms);
-        const genuine = buildCertificate(book, clearKda(book, terms.tariff), terms);
-        const same = JSON.stringify(forged) === JSON.stringify(genuine);
-        expect(checkCertificate(book, terms, forged).length === 0).toBe(same);
-      }),
+    await fc.assert(
+      fc.property(
+        markets(10),
+        fc.iterator(fc.integer({ min: -5, max: 6 }), { minLength: Infinity }),
+        (market, limits) => {
+          const terms = termsOf(market);
+          const book = createBook(market.rows);
+          const other = createBook(
+            market.rows.map((row) => ({ ...row, limitMicroEurPerKwh: limits.next().value })),
+          );
+          const forged = buildCertificate(other, clearKda(other, terms.tariff), terms);
+          const genuine = buildCertificate(book, clearKda(book, terms.tariff), terms);
+          const same = JSON.stringify(forged) === JSON.stringify(genuine);
+          expect(checkCertificate(book, terms, forged).length === 0).toBe(same);
+        },
+      ),
       { numRuns: 2_000 },
     );
   });
 
-  it('finds any change of a figure and names its zone', () => {
+  it('finds any change of a figure and names its zone', async () => {
     const figures = [
       ['priceMicroEurPerKwh', 'zone-price'],
       ['netImportWh', 'imported-energy'],
       ['lowMicroEurPerKwh', 'price-low'],
       ['highMicroEurPerKwh', 'price-high'],
     ] as const;
-    fc.assert(
+    await fc.assert(
       fc.property(
         certified(24),
         fc.nat(),
@@ -150,8 +154,8 @@ describe('checkCertificate', () => {
     );
   });
 
-  it('finds any change of the hub price', () => {
-    fc.assert(
+  it('finds any change of the hub price', async () => {
+    await fc.assert(
       fc.property(certified(24), fc.integer({ min: 1, max: 9 }), (of, add) => {
         const expected = of.certificate.hubPriceMicroEurPerKwh;
         const stated = (expected ?? 0) + add;

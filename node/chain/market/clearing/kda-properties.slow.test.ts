@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { BookRow } from './book.ts';
 import { createBook } from './book.ts';
@@ -109,9 +109,9 @@ function hubSupports(market: Market, result: Clearing, hub: number): boolean {
 const PRICES = Array.from({ length: 61 }, (_, i) => i - 30);
 
 describe('kda against a min-cost-flow oracle', () => {
-  it('reaches the greatest welfare and, among those outcomes, the greatest volume', () => {
+  it('reaches the greatest welfare and, among those outcomes, the greatest volume', async () => {
     let crossings = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(markets(14), (market) => {
         const result = clear(market);
         let welfare = 0;
@@ -130,8 +130,8 @@ describe('kda against a min-cost-flow oracle', () => {
     expect(crossings).toBeGreaterThan(300);
   });
 
-  it('sets every price in the middle of the prices that support the fills', () => {
-    fc.assert(
+  it('sets every price in the middle of the prices that support the fills', async () => {
+    await fc.assert(
       fc.property(markets(14), (market) => {
         const result = clear(market);
         const hub = result.hubPriceMicroEurPerKwh;
@@ -157,8 +157,8 @@ describe('kda against a min-cost-flow oracle', () => {
 });
 
 describe('kda invariants', () => {
-  it('balances energy and money, and leaves no member worse off', () => {
-    fc.assert(
+  it('balances energy and money, and leaves no member worse off', async () => {
+    await fc.assert(
       fc.property(markets(40), (market) => {
         const result = clear(market);
         const prices = result.zonePriceMicroEurPerKwh;
@@ -195,8 +195,8 @@ describe('kda invariants', () => {
     );
   });
 
-  it('fills orders at one margin in one proportion, to less than 1 Wh each', () => {
-    fc.assert(
+  it('fills orders at one margin in one proportion, to less than 1 Wh each', async () => {
+    await fc.assert(
       fc.property(markets(40), (market) => {
         const result = clear(market);
         for (const [i, a] of market.rows.entries()) {
@@ -213,11 +213,11 @@ describe('kda invariants', () => {
     );
   });
 
-  it('does not depend on the order of the rows', () => {
+  it('does not depend on the order of the rows', async () => {
     const shuffled = markets(30).chain((market) =>
       fc.tuple(fc.constant(market), fc.shuffledSubarray(market.rows, { minLength: market.rows.length })),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(shuffled, ([market, rows]) => {
         const straight = clear(market);
         const other = clear({ ...market, rows });
@@ -228,7 +228,7 @@ describe('kda invariants', () => {
     );
   });
 
-  it('does not depend on the labels of zones, and on ranks by at most 1 Wh', () => {
+  it('does not depend on the labels of zones, and on ranks by at most 1 Wh', async () => {
     const relabelled = markets(30).chain((market) =>
       fc.tuple(
         fc.constant(market),
@@ -236,7 +236,7 @@ describe('kda invariants', () => {
         fc.shuffledSubarray([...market.rows.keys()], { minLength: market.rows.length }),
       ),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(relabelled, ([market, zoneOf, rankOf]) => {
         const straight = clear(market);
         const fees = market.fees.map((_, zone) => market.fees[zoneOf.indexOf(zone)]!);
@@ -259,8 +259,8 @@ describe('kda invariants', () => {
 });
 
 describe('pairFills', () => {
-  it('allocates every fill exactly, within zones first, with few pairs', () => {
-    fc.assert(
+  it('allocates every fill exactly, within zones first, with few pairs', async () => {
+    await fc.assert(
       fc.property(markets(40), (market) => {
         const { rows, fees } = market;
         const book = createBook(rows);

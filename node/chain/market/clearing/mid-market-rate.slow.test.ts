@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createBook } from './book.ts';
 import { ASK, BID } from './interface.ts';
@@ -64,9 +64,9 @@ describe('mid-market-rate', () => {
     });
   });
 
-  it('rewards a misreported limit by less than the leg on 1 Wh', () => {
+  it('rewards a misreported limit by less than the leg on 1 Wh', async () => {
     let odd = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(markets(8), (market) => {
         const gains = (limits: (row: number) => number, row: number) => {
           const rows = market.rows.map((other, i) => ({ ...other, limitMicroEurPerKwh: limits(i) }));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createBook } from './book.ts';
 import { BID } from './interface.ts';
@@ -28,8 +28,8 @@ const margins = fc
   });
 
 describe('ration', () => {
-  it('gives every order the same fraction unless the bound of a zone forbids it', () => {
-    fc.assert(
+  it('gives every order the same fraction unless the bound of a zone forbids it', async () => {
+    await fc.assert(
       fc.property(margins, ({ energies, ranges, totalWh }) => {
         const rows = energies.flatMap((zone, z) => zone.map((energyWh) => ({ zone: z, energyWh })));
         const book = createBook(

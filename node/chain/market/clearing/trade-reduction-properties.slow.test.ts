@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { BookRow } from './book.ts';
 import { createBook } from './book.ts';
@@ -87,9 +87,9 @@ describe('truthfulness', () => {
     }
   });
 
-  it('never rewards a misreported limit, across zones, fees and energies', () => {
+  it('never rewards a misreported limit, across zones, fees and energies', async () => {
     let trades = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(markets(9), (market) => {
         if (market.rows.length === 0) return;
         if (run(market).tradedWh > 0) trades++;
@@ -102,9 +102,9 @@ describe('truthfulness', () => {
 });
 
 describe('the cost of the reduction', () => {
-  it('loses exactly the marginal trade where all energies are equal', () => {
+  it('loses exactly the marginal trade where all energies are equal', async () => {
     let reduced = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(markets(16), (market) => {
         const rows = market.rows.map((row) => ({ ...row, zone: 0, energyWh: 1 }));
         const book = createBook(rows);
@@ -132,8 +132,8 @@ describe('the cost of the reduction', () => {
     expect(reduced).toBeGreaterThan(100);
   });
 
-  it('loses no more volume than the greater dropped order, and keeps a spread of at least 0', () => {
-    fc.assert(
+  it('loses no more volume than the greater dropped order, and keeps a spread of at least 0', async () => {
+    await fc.assert(
       fc.property(markets(20), (market) => {
         const hub = createBook(atHub(market));
         const best = clearKda(hub, { feeMicroEurPerKwh: [0] });
@@ -158,8 +158,8 @@ describe('the cost of the reduction', () => {
   });
 
   // Exact shares of the best orders keep the optimum's welfare per Wh. Whole Wh can fall below it, as the next test shows.
-  it('gives each order ahead of the margin its share to within 1 Wh, and the others nothing', () => {
-    fc.assert(
+  it('gives each order ahead of the margin its share to within 1 Wh, and the others nothing', async () => {
+    await fc.assert(
       fc.property(markets(20), (market) => {
         const rows = atHub(market);
         const efficientWh = clearKda(createBook(rows), { feeMicroEurPerKwh: [0] }).tradedWh;
@@ -194,8 +194,8 @@ describe('the cost of the reduction', () => {
     expect([...filledWh]).toEqual([1, 0, 1, 1, 3, 0]);
   });
 
-  it('never costs the community money', () => {
-    fc.assert(
+  it('never costs the community money', async () => {
+    await fc.assert(
       fc.property(markets(20), (market) => {
         for (const fill of run(market).fills) {
           const rest =

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { computeBonus, scaleBonuses } from './bonuses.ts';
 
@@ -58,12 +58,12 @@ describe('scaledBonuses', () => {
     expect(() => scaleBonuses([{ member: 0, amountNanoEur: -1n }], 5n)).toThrow('bonus');
   });
 
-  it('never pays more than the fund nor than promised, and leaves less than 1 nanoEUR per bonus', () => {
+  it('never pays more than the fund nor than promised, and leaves less than 1 nanoEUR per bonus', async () => {
     const amount = fc.bigInt({ min: 0n, max: 2n ** 64n });
     const bonuses = fc.array(fc.record({ member: fc.nat({ max: 9 }), amountNanoEur: amount }), {
       maxLength: 30,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(bonuses, amount, (promised, fund) => {
         const paid = scaleBonuses(promised, fund);
         expect(paid.map(({ member }) => member)).toEqual(promised.map(({ member }) => member));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { SEED_POLICY } from '../../protocol/presets/seed-policy.ts';
 import { BPS_ONE } from '../../protocol/units.ts';
@@ -71,8 +71,8 @@ const run = ({ policy, step, before }: Scenario): PolicyDecision[] =>
 const holds = (check: (given: Scenario) => void) => fc.assert(fc.property(scenario, check), { numRuns: 500 });
 
 describe('every objective, any step', () => {
-  it('gives the same decisions for reordered or renamed members', () => {
-    holds((given) => {
+  it('gives the same decisions for reordered or renamed members', async () => {
+    await holds((given) => {
       const decisions = run(given);
       const shuffled = { ...given.step, members: given.order.map((i) => given.step.members[i]!) };
       expect(run({ ...given, step: shuffled })).toEqual(given.order.map((i) => decisions[i]));
@@ -86,8 +86,8 @@ describe('every objective, any step', () => {
     });
   });
 
-  it('raises each counter by at most one per step, never lowers it, and gives a reason', () => {
-    holds((given) => {
+  it('raises each counter by at most one per step, never lowers it, and gives a reason', async () => {
+    await holds((given) => {
       for (const { member, standing: after, suspend, reasons } of run(given)) {
         const was = given.before[member]!;
         const rewards = after.rewardCount - was.rewardCount;
@@ -102,8 +102,8 @@ describe('every objective, any step', () => {
     });
   });
 
-  it('takes factors from the tiers of the policy: the highest threshold reached, or 1.00', () => {
-    holds((given) => {
+  it('takes factors from the tiers of the policy: the highest threshold reached, or 1.00', async () => {
+    await holds((given) => {
       const expected = (list: Scenario['policy']['bonusTiers'], value: number) => {
         const reached = list.filter(({ threshold }) => threshold <= value);
         const top = Math.max(...reached.map(({ threshold }) => threshold));
@@ -119,8 +119,8 @@ describe('every objective, any step', () => {
     });
   });
 
-  it('suspends nobody under none and maximise-p2p, and never a member that agreed to nothing', () => {
-    holds((given) => {
+  it('suspends nobody under none and maximise-p2p, and never a member that agreed to nothing', async () => {
+    await holds((given) => {
       for (const { member, suspend } of run(given)) {
         const { boughtWh, soldWh } = given.step.members[member]!;
         if (given.policy.objective <= 1 || boughtWh + soldWh === 0) expect(suspend).toBe(false);
@@ -128,8 +128,8 @@ describe('every objective, any step', () => {
     });
   });
 
-  it('maximise-p2p and none count as the regulator of the Prosumers project', () => {
-    holds((given) => {
+  it('maximise-p2p and none count as the regulator of the Prosumers project', async () => {
+    await holds((given) => {
       for (const objective of [0, 1]) {
         const policy = { ...SEED_POLICY, ...given.policy, objective };
         for (const { member, standing: after } of run({ ...given, policy })) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decode, encode } from '../../protocol/codec.ts';
 import type { PredictionParams } from '../../protocol/prediction-params.ts';
@@ -68,9 +68,9 @@ const inputsOf: fc.Arbitrary<PredictionInputs> = fc.record({
 });
 
 describe('forecasts of the reference price', () => {
-  it('are integers in range for any history; level and last deviation sum to the newest deviation', () => {
+  it('are integers in range for any history; level and last deviation sum to the newest deviation', async () => {
     const rows = fc.array(fc.option(reference, { nil: null, freq: 6 }), { minLength: 1, maxLength: 200 });
-    fc.assert(
+    await fc.assert(
       fc.property(rows, reference, paramsOf, fc.integer({ min: 1, max: 64 }), (past, last, params, ahead) => {
         const values = [...past, last];
         const newest = values.length - 1;
@@ -96,9 +96,9 @@ describe('forecasts of the reference price', () => {
     );
   });
 
-  it('repeat a periodic history, and follow a constant price', () => {
+  it('repeat a periodic history, and follow a constant price', async () => {
     const flat = { ...HOURLY_PREDICTION, factors: { ...HOURLY_PREDICTION.factors, hour: [], season: [] } };
-    fc.assert(
+    await fc.assert(
       fc.property(reference, fc.integer({ min: 1, max: 400 }), (value, newest) => {
         const window = createWindow(calendar, flat);
         const { prices } = forecastReferences(flat, window, {
@@ -113,8 +113,8 @@ describe('forecasts of the reference price', () => {
 });
 
 describe('predictions', () => {
-  it('fit their encoding, and the running price of the explanation ends at the predicted one', () => {
-    fc.assert(
+  it('fit their encoding, and the running price of the explanation ends at the predicted one', async () => {
+    await fc.assert(
       fc.property(inputsOf, paramsOf, fc.integer({ min: 0, max: 23 }), (inputs, params, target) => {
         const inputsRoot = PredictionInputs.hashTreeRoot(inputs);
         const made = predictCommunity(inputs, { params, calendar, inputsRoot });
@@ -128,9 +128,9 @@ describe('predictions', () => {
     );
   });
 
-  it('of a household fit, too, and are those of the community where all its factors are 1.00', () => {
+  it('of a household fit, too, and are those of the community where all its factors are 1.00', async () => {
     const factors = fc.array(fc.integer({ min: 1000, max: 40_000 }), { minLength: 7, maxLength: 7 });
-    fc.assert(
+    await fc.assert(
       fc.property(inputsOf, factors, share, (inputs, factorsBps, errorBps) => {
         const params = HOURLY_PREDICTION;
         const made = predictCommunity(inputs, { params, calendar, inputsRoot: new Uint8Array(32) });
@@ -143,8 +143,8 @@ describe('predictions', () => {
     );
   });
 
-  it("rise with the aggregator's price", () => {
-    fc.assert(
+  it("rise with the aggregator's price", async () => {
+    await fc.assert(
       fc.property(inputsOf, fc.integer({ min: 0, max: 1_000_000 }), (inputs, more) => {
         const of = (askedMicroEurPerKwh: number[]) =>
           predictCommunity(

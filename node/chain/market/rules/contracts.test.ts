@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FUND, NETWORK_OPERATOR } from '../../protocol/accounts.ts';
 import { TRADE_KINDS } from '../../protocol/receipts.ts';
@@ -176,7 +176,7 @@ describe('contracts and orders of a step', () => {
     expect(late.flatMap(({ settlements }) => settlements.map(({ step }) => step))).toEqual([2, 2, 2, 2]);
   });
 
-  it('leave no reservation behind, and every balance follows from the trades', () => {
+  it('leave no reservation behind, and every balance follows from the trades', async () => {
     const agreements = fc.array(
       fc.record({
         seller: fc.nat({ max: 3 }),
@@ -187,7 +187,7 @@ describe('contracts and orders of a step', () => {
       }),
       { maxLength: 14 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(agreements, fc.integer({ min: 1, max: 2 }), (rows, zones) => {
         const market = marketOf({ zones }, { bonusBps: 10_500 });
         const bodies = rows.map(({ seller, buyer, energyWh, price, isOrder }, i) => {

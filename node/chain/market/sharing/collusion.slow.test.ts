@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { ask, contract, EUR } from '../testing/helpers.ts';
 import { flatTariff, runSteps } from './testing/community.ts';
@@ -16,7 +16,7 @@ it.each([1, -1])('a staged loss earns no relief for energy that the pool covered
   expect(balances[2]).toBe((BigInt(-sign) * EUR) / 5n);
 });
 
-it.each([0, 1, 2])('trading back and forth gains nothing under key %i', (key) => {
+it.each([0, 1, 2])('trading back and forth gains nothing under key %i', async (key) => {
   const four = (min: number, max: number) =>
     fc.array(fc.integer({ min, max }), { minLength: 4, maxLength: 4 });
   const cases = fc.record({
@@ -61,5 +61,5 @@ it.each([0, 1, 2])('trading back and forth gains nothing under key %i', (key) =>
     // Each of the four lines may round by 1 Wh, at half the spread plus the penalty.
     expect(balanceOfPair(true) - balanceOfPair(false)).toBeLessThanOrEqual(4n * 130_000n);
   });
-  fc.assert(property, { seed: 6, numRuns: 40 });
+  await fc.assert(property, { seed: 6, numRuns: 40 });
 });

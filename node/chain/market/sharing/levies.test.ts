@@ -1,5 +1,5 @@
 /** Expected amounts are derived independently from the flat tariff: buy 0.30, feed-in 0.10, pool 0.20. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FUND } from '../../protocol/accounts.ts';
 import { decode, encode } from '../../protocol/codec.ts';
@@ -82,7 +82,7 @@ const someRates = fc
 const flows = (count) =>
   fc.array(fc.integer({ min: -3000, max: 3000 }), { minLength: count, maxLength: count });
 
-it('withholding readings never lowers a levy', () => {
+it('withholding readings never lowers a levy', async () => {
   const step = fc.record({ flowsWh: flows(3), rates: someRates, isSilent: fc.boolean() });
   const property = fc.property(fc.array(step, { minLength: 1, maxLength: 4 }), (steps) => {
     const paid = (hides) => {
@@ -91,5 +91,5 @@ it('withholding readings never lowers a levy', () => {
     };
     expect(paid(true)).toBeGreaterThanOrEqual(paid(false) - 1e-9);
   });
-  fc.assert(property, { seed: 7, numRuns: 10 });
+  await fc.assert(property, { seed: 7, numRuns: 10 });
 });

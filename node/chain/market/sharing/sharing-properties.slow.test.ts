@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { sum } from '../../../platform/util/sums.ts';
 import { AGGREGATOR } from '../../protocol/accounts.ts';
@@ -41,7 +41,7 @@ function community(key: number) {
   };
 }
 
-it('receipts explain every balance, and bill exactly the metered energy', () => {
+it('receipts explain every balance, and bill exactly the metered energy', async () => {
   const property = fc.property(plans, fc.nat(2), fc.subarray([1, 2, 3]), (plan, key, silent) => {
     const steps = plan.map((step, i) => ({ ...step, silent: i === 1 ? silent : [] }));
     const { balances, lines, trades, state, receipts } = runSteps(steps, community(key), FACTORS);
@@ -65,10 +65,10 @@ it('receipts explain every balance, and bill exactly the metered energy', () => 
     expect(decode(Receipts, encode(Receipts, receipts))).toEqual(receipts);
     expect(deserializeState(state.serialize())!.root()).toEqual(state.root());
   });
-  fc.assert(property, { ...RUNS, numRuns: 25 });
+  await fc.assert(property, { ...RUNS, numRuns: 25 });
 });
 
-it('the aggregator trades only the net flow of a fully metered step', () => {
+it('the aggregator trades only the net flow of a fully metered step', async () => {
   const property = fc.property(plans, fc.constantFrom(0, 2), (steps, key) => {
     const { trades, lines } = runSteps(steps, community(key));
     for (const [step, { flowsWh }] of steps.entries()) {
@@ -82,10 +82,10 @@ it('the aggregator trades only the net flow of a fully metered step', () => {
       );
     }
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
-it('without fees, one party’s forecast error leaves nobody worse off than stand-alone', () => {
+it('without fees, one party’s forecast error leaves nobody worse off than stand-alone', async () => {
   const property = fc.property(flows, fc.nat(1), energy, price, (drawn, reliable, energyWh, agreed) => {
     const flowsWh = [...drawn];
     flowsWh[reliable] = (reliable === 0 ? -1 : 1) * (energyWh + Math.abs(drawn[reliable]!));
@@ -94,10 +94,10 @@ it('without fees, one party’s forecast error leaves nobody worse off than stan
     for (const [i, wh] of flowsWh.entries())
       expect(balances[i]).toBeGreaterThanOrEqual(BigInt(-wh * (wh > 0 ? 300_000 : 100_000)));
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
-it('two members gain nothing by trading back and forth, at any price', () => {
+it('two members gain nothing by trading back and forth, at any price', async () => {
   const anyPrice = fc.integer({ min: -1_000_000, max: 1_000_000 });
   const property = fc.property(
     flows,
@@ -119,5 +119,5 @@ it('two members gain nothing by trading back and forth, at any price', () => {
       expect(lines.filter(({ p2pSteps, sharing }) => p2pSteps > 0 || sharing!.bonusNanoEur > 0n)).toEqual([]);
     },
   );
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { tariffOfVersion, toChainTariff } from '../../../inputs/tariffs/convert.ts';
 import { cutPricesNotice } from '../../../inputs/tariffs/cut-prices.ts';
@@ -169,7 +169,7 @@ describe('loss relief', () => {
     expect(overSelling({ version, price: 250_000, exportWh: 0, stagedPrice: 10_000_000 })).toEqual(expected);
   });
 
-  it('gives a pair nothing for any staged price', () => {
+  it('gives a pair nothing for any staged price', async () => {
     const sales = fc.record({
       price: fc.constantFrom(150_000, 200_000, 200_001, 290_000),
       exportWh: fc.constantFrom(0, 750, 1400),
@@ -180,7 +180,7 @@ describe('loss relief', () => {
         overSelling({ ...sale, version: 7, stagedPrice: 200_000 }),
       );
     });
-    fc.assert(gainsNothing, { numRuns: 6, seed: 1 });
+    await fc.assert(gainsNothing, { numRuns: 6, seed: 1 });
   });
 
   it('still covers a seller that sold at the pool price and failed to deliver', () => {

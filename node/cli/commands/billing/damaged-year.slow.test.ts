@@ -1,6 +1,6 @@
 /** An operator closes a year of damaged downloads, and does what each stop says. The bills must total the true energy. */
 import { rmSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { appendEntry } from '../../../outputs/billing/books/journal.ts';
 import { monthFromFiles } from '../../../outputs/billing/from-files/month.ts';
@@ -122,7 +122,7 @@ it('bills the true energy of a damaged year, except in the hour of a reset and w
   );
 
   await fc.assert(
-    fc.asyncProperty(damages, layouts, fc.boolean(), async (all, layout, isMonthly) => {
+    fc.property(damages, layouts, fc.boolean(), async (all, layout, isMonthly) => {
       const { use, downloads } = buildYear(all, layout);
       const repaired = buildYear(
         all.filter(({ kind }) => kind !== 'correction'),
@@ -148,7 +148,7 @@ it('bills the true energy of a damaged year, except in the hour of a reset and w
 
 it('stops no month of a sound year with holidays, once all its downloads are there', async () => {
   await fc.assert(
-    fc.asyncProperty(listDamages('holiday'), layouts, async (all, layout) => {
+    fc.property(listDamages('holiday'), layouts, async (all, layout) => {
       const { use, downloads } = buildYear(all, layout);
       expect(await closeYear(downloads, false)).toEqual({ billedWh: sumYear(use), stops: [] });
     }),

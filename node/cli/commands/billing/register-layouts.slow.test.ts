@@ -1,6 +1,7 @@
 /** Registers that are read seldom or late, or that stand beside rounded values, power or another meter. */
-import fc from 'fast-check';
+
 import { expect, it } from 'vitest';
+import { createRng } from '../../../platform/util/rng.ts';
 import {
   BOTH,
   choose,
@@ -25,7 +26,8 @@ const omitRows = (file, hours) =>
     .join('\n');
 
 function drawFlow(seed, max) {
-  const draws = fc.sample(fc.noBias(fc.nat(max)), { seed, numRuns: JUNE });
+  const rng = createRng(BigInt(seed));
+  const draws = Array.from({ length: JUNE }, () => rng.below(max + 1));
   return (hour) => draws[hour] ?? 0;
 }
 

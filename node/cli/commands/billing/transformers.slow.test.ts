@@ -1,5 +1,5 @@
 /** Values are checked against their register, whatever its stated factor, its last digit and its heading. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import {
   choose,
@@ -26,8 +26,8 @@ const METER = {
   stamp: 'End',
 };
 
-it('closes a sound month with its true energy', () => {
-  fc.assert(
+it('closes a sound month with its true energy', async () => {
+  await fc.assert(
     fc.property(meters, (meter) => {
       const { file, options, field, trueWh } = writeMeter(meter);
       const { stop, totals, warnings } = startJune(file, {}, choose(options)).read();
@@ -39,8 +39,8 @@ it('closes a sound month with its true energy', () => {
   );
 });
 
-it('stops at an outage beyond the tolerance', () => {
-  fc.assert(
+it('stops at an outage beyond the tolerance', async () => {
+  await fc.assert(
     fc.property(meters, outages, (meter, outage) => {
       const { file, options, lostWh } = writeMeter(meter, outage);
 
@@ -117,17 +117,20 @@ it('asks about a member who was billed before only if the register agrees with n
   expect(lane.read('similar-days').stop).toContain('without a direction');
 });
 
-it.each([0, 24])("closes beside a day's one reading that is taken %i hours after its first row", (lead) => {
-  for (const seed of range(1, 9)) {
-    const draws = fc.sample(fc.noBias(fc.integer({ min: 100, max: 600 })), { seed, numRuns: JUNE });
-    const flow = (hour) => draws[hour] ?? 0;
-    const readings = listReadings(flow);
-    const toCells = (hour) => [readings[hour - (hour % 24) + lead], flow(hour)].map(kwh);
+it.each([0, 24])(
+  "closes beside a day's one reading that is taken %i hours after its first row",
+  async (lead) => {
+    for (const seed of range(1, 9)) {
+      const draws = await fc.sample(fc.noBias(fc.integer({ min: 100, max: 600 })), { seed, numRuns: JUNE });
+      const flow = (hour) => draws[hour] ?? 0;
+      const readings = listReadings(flow);
+      const toCells = (hour) => [readings[hour - (hour % 24) + lead], flow(hour)].map(kwh);
 
-    const june = startJune(writeRows('Meter reading (kWh),Import (kWh)', toCells));
-    expect(june.read()).toMatchObject(closesWith(sumJune(flow)));
-  }
-});
+      const june = startJune(writeRows('Meter reading (kWh),Import (kWh)', toCells));
+      expect(june.read()).toMatchObject(closesWith(sumJune(flow)));
+    }
+  },
+);
 
 it("closes beside a day's closing reading when a day has 25 hours", () => {
   const flow = (hour) => (isIn(hour % 24, [8, 17]) ? 0 : use(hour) + 7 * (Math.floor(hour / 24) % 13));

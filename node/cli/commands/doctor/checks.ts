@@ -30,7 +30,7 @@ export interface Place {
   env: Readonly<Record<string, string | undefined>>;
 }
 
-const OLDEST_NODE = [20, 19];
+const OLDEST_NODE = 26;
 const INSTALL_OPTIONAL = 'install the optional package: npm install --include=optional';
 const SYNCS = 40;
 /** A block must be durable well within the shortest spacing, 2 s. */
@@ -60,15 +60,9 @@ export function toBadFinding(name: string, thrown: unknown): Finding {
 }
 
 export function checkNode(version: string): Finding {
-  const [major = 0, minor = 0] = version.split('.').map(Number);
-  const [wantedMajor, wantedMinor] = OLDEST_NODE as [number, number];
-  const isOk = major > wantedMajor || (major === wantedMajor && minor >= wantedMinor);
-  return finding(
-    'node',
-    isOk ? 'ok' : 'bad',
-    `Node.js ${version}`,
-    'install Node.js 20.19 or newer: https://nodejs.org',
-  );
+  const state = Number.parseInt(version, 10) >= OLDEST_NODE ? 'ok' : 'bad';
+  const remedy = `install Node.js ${OLDEST_NODE} or newer: https://nodejs.org`;
+  return finding('node', state, `Node.js ${version}`, remedy);
 }
 
 export function checkSignatures(name: 'sodium' | 'node' = loadVerifier().name): Finding {

@@ -39,10 +39,9 @@ const init = (ports: { rpcPort?: number; p2pPort?: number } = {}) =>
 
 describe('doctor', () => {
   it.each([
-    ['20.19.0', 'ok'],
-    ['20.18.9', 'bad'],
-    ['19.99.0', 'bad'],
-    ['24.0.0', 'ok'],
+    ['26.0.0', 'ok'],
+    ['25.99.0', 'bad'],
+    ['100.0.0', 'ok'],
   ])('checks Node.js %s', (version, state) => expect(checkNode(version).state).toBe(state));
 
   it('does not check file modes on Windows', async () => {

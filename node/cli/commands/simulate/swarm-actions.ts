@@ -8,7 +8,7 @@ import { type RunResult, runPlan } from '../../../lab/simulation/swarm/run-plan.
 import { runSwarm, type SeedResult, type SwarmReport } from '../../../lab/simulation/swarm/swarm.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
-import { listLateOptimisationFlags } from '../../../platform/util/runtime-settings.ts';
+import { LATE_OPTIMISATION } from '../../../platform/util/runtime-settings.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printLine, printNote, printResult, printVerbatim } from '../../output.ts';
@@ -20,7 +20,7 @@ function cpuMs(): number {
 }
 
 export async function swarm(args: SwarmArguments): Promise<void> {
-  for (const flag of listLateOptimisationFlags(process.versions.v8)) setFlagsFromString(flag);
+  for (const flag of LATE_OPTIMISATION) setFlagsFromString(flag);
   await installHasher();
   const failed: SeedResult[] = [];
   const report = await withInterrupt((signal) =>

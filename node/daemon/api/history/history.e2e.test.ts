@@ -296,7 +296,7 @@ describe('the index', () => {
     await nodeOn(disk).persist(MAIN);
     expect(keysOf(disk, 'index')).toEqual([]);
     let kills = 0;
-    for (let isDone = false; !isDone && kills < 50; ) {
+    for (let isDone = false; !isDone && kills < 50;) {
       const raw = createMemoryStore(disk);
       let writes = 0;
       const write: Store['write'] = (...args) =>

@@ -20,7 +20,7 @@ export async function sumStepsBefore({ access, walk }: Queries, view: View, step
   let seenNanoEur = sumPosted(sums);
   let isComplete = false;
 
-  for (let from = startHeight; !isComplete && seenNanoEur < allNanoEur && from <= view.tip.height; ) {
+  for (let from = startHeight; !isComplete && seenNanoEur < allNanoEur && from <= view.tip.height;) {
     // The next posting may be years away. The totals tell between which two records it lies.
     const heights = { from, to: view.tip.height };
     const to = await findFirstRecordHeight(view, heights, (totals) => sumPosted(totals.sums) > seenNanoEur);

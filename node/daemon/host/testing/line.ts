@@ -77,7 +77,7 @@ export function createLine(
     },
     /** Runs for this long, or until `isDone`, which is called after every event. Returns whether it is done. */
     async run(forMs: number, isDone: () => boolean = () => false): Promise<boolean> {
-      for (const endMs = nowMs + forMs; ; ) {
+      for (const endMs = nowMs + forMs; ;) {
         queue.sort((a, b) => a.atMs - b.atMs);
         const nextMs = Math.min(queue[0]?.atMs ?? wakeMs, wakeMs);
         nowMs = Math.min(nextMs, endMs);

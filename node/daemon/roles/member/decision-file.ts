@@ -46,7 +46,7 @@ function* readRecords(path: string, fromOffset: number): Generator<StepRecord> {
   const decoder = new StringDecoder();
   let begun = '';
 
-  for (let offset = fromOffset; ; ) {
+  for (let offset = fromOffset; ;) {
     const chunk = readChunk(path, offset);
     if (chunk.length === 0) return;
     offset += chunk.length;

@@ -67,7 +67,7 @@ describe('Home Assistant', () => {
     const { metering, warnings } = await startNode({ port: 0 });
     await expect(
       mqtt.connectAsync(metering.url, { protocolVersion: 5, reconnectPeriod: 0 }, false),
-    ).rejects.toThrow();
+    ).rejects.toThrow(/protocol version/i);
     expect(warnings()).toMatch(/MQTT 5.*mosquitto/);
   });
 

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { reading } from '../../../chain/market/testing/helpers.ts';
 import { parseCapture } from '../../../home/metering/capture.ts';
@@ -79,7 +79,7 @@ describe('the chain settles', () => {
 
   it('the same steps wherever a spike and a restart fall', () =>
     fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.integer({ min: 3, max: 12 }),
         fc.constantFrom(500, 3000, 700_000, -700, -USED_WH),
         fc.nat(14),

@@ -24,7 +24,6 @@ import { createCommunityForecast } from '../../../home/agent/community-forecast.
 import { createOutlook } from '../../../home/agent/outlook.ts';
 import type { WarmStart } from '../../../home/household/model.ts';
 import type { NodePolicy } from '../../../inputs/config/node-policy.ts';
-import { groupBy } from '../../../platform/util/maps.ts';
 import { homesOf, publicViewOf } from '../member/market-events.ts';
 import { PRIORS } from '../member/priors.ts';
 import { createFundForecast, type FundForecast } from './objective-funding.ts';
@@ -98,7 +97,7 @@ function createPlanner(genesis: Genesis, first: StateStore, options: ObjectiveOp
       community.observe(lines);
       uses.observe(lines, state, (step) => weights.get(step) ?? 1);
 
-      for (const [step, settled] of groupBy(lines, (line) => line.step)) {
+      for (const [step, settled] of Map.groupBy(lines, (line) => line.step)) {
         const netImportsWh = settled.map(({ importWh, exportWh }) => importWh - exportWh);
         funding.learn(step, netImportsWh);
         weights.delete(step);

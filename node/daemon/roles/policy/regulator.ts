@@ -10,7 +10,6 @@ import type { Genesis, TransactionBody } from '../../../chain/protocol/types.ts'
 import { rulesOfState } from '../../../chain/protocol/versions.ts';
 import type { PolicyResult } from '../../../home/analytics/kpi/policy.ts';
 import { toHex } from '../../../platform/util/bytes.ts';
-import { groupBy } from '../../../platform/util/maps.ts';
 import { createAnnouncer } from './announcements.ts';
 import { type Order, ordersOf } from './decision.ts';
 import { BLOCK_ORDER, type Cause, createDecreeBatch, totalOf } from './decrees.ts';
@@ -95,7 +94,7 @@ function recordAction({ order, result, announcedSteps }: OpenOrder, action: Regu
 
 /** Returns a look-up of the actions that carried out an order. */
 function indexActions(actions: readonly RegulatorAction[]): (order: OpenOrder) => RegulatorAction[] {
-  const byRoot = groupBy(actions, ({ transaction }) => toHex(transaction));
+  const byRoot = Map.groupBy(actions, ({ transaction }) => toHex(transaction));
   return ({ roots }) => [...roots].flatMap((root) => byRoot.get(root) ?? []);
 }
 

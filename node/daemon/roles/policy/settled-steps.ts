@@ -1,6 +1,5 @@
 /** Collects each step's trades from consecutive blocks, until a block settles the step. */
 import type { Receipts, SettlementLine, Trade } from '../../../chain/protocol/receipts.ts';
-import { groupBy } from '../../../platform/util/maps.ts';
 
 export interface StepReceipts {
   readonly step: number;
@@ -21,11 +20,11 @@ export function createStepReader(): (receipts: Receipts, height: number) => Step
     }
 
     for (const { step } of receipts.clearings) parts.set(step, [{ height, trades: [] }]);
-    for (const [step, trades] of groupBy(receipts.trades, (trade) => trade.step))
+    for (const [step, trades] of Map.groupBy(receipts.trades, (trade) => trade.step))
       parts.get(step)?.push({ height, trades });
 
     return Array.from(
-      groupBy(receipts.settlements, (line) => line.step),
+      Map.groupBy(receipts.settlements, (line) => line.step),
       ([step, lines]) => {
         const trades = parts.get(step)?.flatMap((part) => part.trades);
         parts.delete(step);

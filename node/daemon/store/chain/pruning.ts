@@ -46,7 +46,7 @@ export function createPruning(store: Store, isIndexed = () => false, compactEver
     try {
       let isCompactionDue = false;
       // A cursor, because starting at 0 again would read past every deleted key.
-      for (let first = 0, isFull = true; isFull; ) {
+      for (let first = 0, isFull = true; isFull;) {
         const batch = await removeBatch(store, heightRange('block', first, baseHeight + 1), isIndexed());
         isCompactionDue ||= batch.removed.some(({ height }) => height % compactEvery === 0);
         first = batch.removed.at(-1)?.height ?? first;

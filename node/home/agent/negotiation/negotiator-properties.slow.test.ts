@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ASK, BID } from '../../../chain/market/clearing/interface.ts';
 import { createRng, type Rng } from '../../../platform/util/rng.ts';
@@ -211,9 +211,9 @@ function check(model: Model): void {
 }
 
 describe('any interleaving of deliveries, losses, duplicates, forgeries, blocks and crashes', () => {
-  it('never commits more energy than it has, and every contract carries two signatures over its terms', () => {
+  it('never commits more energy than it has, and every contract carries two signatures over its terms', async () => {
     let contracts = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.bigInt({ min: 0n, max: 2n ** 32n }), actions, (seed, list) => {
         const model = createModel(seed);
         for (const { kind, at } of list) {
@@ -236,8 +236,8 @@ describe('any interleaving of deliveries, losses, duplicates, forgeries, blocks 
     expect(contracts).toBeGreaterThan(100);
   });
 
-  it('releases everything that the chain did not include once the order window has closed', () => {
-    fc.assert(
+  it('releases everything that the chain did not include once the order window has closed', async () => {
+    await fc.assert(
       fc.property(fc.bigInt({ min: 0n, max: 2n ** 32n }), actions, (seed, list) => {
         const model = createModel(seed);
         for (const { kind, at } of list) act(model, kind, at);

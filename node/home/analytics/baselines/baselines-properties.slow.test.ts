@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createRng } from '../../../platform/util/rng.ts';
 import { kpisOf } from '../kpi/kpi-table.ts';
@@ -20,8 +20,8 @@ const seeds = fc.integer({ min: 0, max: 1_000 });
 const rich = communities({ fees: true, values: true });
 
 describe.each(NAMES)('%s', (name) => {
-  it('conserves every Wh and every nanoEUR', () => {
-    fc.assert(
+  it('conserves every Wh and every nanoEUR', async () => {
+    await fc.assert(
       fc.property(rich, seeds, (step, seed) => {
         const outcome = run(name, step, seed);
         const localWh = new Map(step.members.map(({ member }) => [member, 0]));
@@ -56,8 +56,8 @@ describe.each(NAMES)('%s', (name) => {
     );
   });
 
-  it('reaches at most the welfare of the optimum', () => {
-    fc.assert(
+  it('reaches at most the welfare of the optimum', async () => {
+    await fc.assert(
       fc.property(rich, seeds, (step, seed) => {
         const best = welfareNanoEur(step, run('optimum', step).trades);
         expect(welfareNanoEur(step, run(name, step, seed).trades)).toBeLessThanOrEqual(best);
@@ -66,8 +66,8 @@ describe.each(NAMES)('%s', (name) => {
     );
   });
 
-  it('saves the community its welfare where values are the grid prices', () => {
-    fc.assert(
+  it('saves the community its welfare where values are the grid prices', async () => {
+    await fc.assert(
       fc.property(communities({ fees: true, values: false }), seeds, (step, seed) => {
         const outcome = run(name, step, seed);
         const saved = sum(costs(run('grid-only', step))) - sum(costs(outcome)) + outcome.communityNanoEur;
@@ -77,7 +77,7 @@ describe.each(NAMES)('%s', (name) => {
     );
   });
 
-  it('does not depend on the names of members and zones', () => {
+  it('does not depend on the names of members and zones', async () => {
     const renamed = rich.chain((step) =>
       fc.tuple(
         fc.constant(step),
@@ -87,7 +87,7 @@ describe.each(NAMES)('%s', (name) => {
         }),
       ),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(renamed, seeds, ([step, memberOf, zoneOf], seed) => {
         const fees = step.tariff.feeMicroEurPerKwh;
         const other = {
@@ -104,8 +104,8 @@ describe.each(NAMES)('%s', (name) => {
 });
 
 describe.each(['mid-market-rate', 'supply-demand-ratio'] as const)('%s without network fees', (name) => {
-  it('bills nobody more than the grid', () => {
-    fc.assert(
+  it('bills nobody more than the grid', async () => {
+    await fc.assert(
       fc.property(communities({ fees: false, values: true }), (step) => {
         const grid = costs(run('grid-only', step));
         for (const [i, cost] of costs(run(name, step)).entries()) expect(cost).toBeLessThanOrEqual(grid[i]!);
@@ -118,8 +118,8 @@ describe.each(['mid-market-rate', 'supply-demand-ratio'] as const)('%s without n
 describe.each(['random-bilateral', 'zero-intelligence', 'optimum'] as const)(
   '%s with network fees',
   (name) => {
-    it('bills nobody more than the grid', () => {
-      fc.assert(
+    it('bills nobody more than the grid', async () => {
+      await fc.assert(
         fc.property(rich, seeds, (step, seed) => {
           const grid = costs(run('grid-only', step));
           for (const [i, cost] of costs(run(name, step, seed)).entries()) {
@@ -133,9 +133,9 @@ describe.each(['random-bilateral', 'zero-intelligence', 'optimum'] as const)(
 );
 
 describe.each(['grid-only', ...POOLS] as const)('%s', (name) => {
-  it('bills equal positions equally', () => {
+  it('bills equal positions equally', async () => {
     let pairs = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(rich, (step) => {
         const bills = costs(run(name, step));
         for (const [i, a] of step.members.entries()) {
@@ -158,8 +158,8 @@ const shuffled = (fees: boolean) =>
   );
 
 describe.each(['grid-only', ...POOLS] as const)('%s without network fees', (name) => {
-  it('does not depend on the order of the members', () => {
-    fc.assert(
+  it('does not depend on the order of the members', async () => {
+    await fc.assert(
       fc.property(shuffled(false), ([step, members]) => {
         const bill = new Map(run(name, step).members.map((m) => [m.member, m.costNanoEur]));
         for (const { member, costNanoEur } of run(name, { ...step, members }).members) {
@@ -172,8 +172,8 @@ describe.each(['grid-only', ...POOLS] as const)('%s without network fees', (name
 });
 
 describe('optimum', () => {
-  it('depends on the order of the members by at most 1 Wh each', () => {
-    fc.assert(
+  it('depends on the order of the members by at most 1 Wh each', async () => {
+    await fc.assert(
       fc.property(shuffled(true), ([step, members]) => {
         const traded = new Map(run('optimum', step).members.map((m) => [m.member, m]));
         for (const moved of run('optimum', { ...step, members }).members) {
@@ -196,8 +196,8 @@ describe('an outcome as a KPI step', () => {
       dischargedWh: 3,
     }));
 
-  it('keeps energies and money, in the tier that is named', () => {
-    fc.assert(
+  it('keeps energies and money, in the tier that is named', async () => {
+    await fc.assert(
       fc.property(
         communities({ fees: true, values: false }),
         seeds,

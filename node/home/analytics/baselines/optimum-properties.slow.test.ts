@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createRng } from '../../../platform/util/rng.ts';
 import type { BaselineStep } from './baseline.ts';
@@ -86,10 +86,10 @@ function dualWelfare(step: BaselineStep, prices: readonly number[]): number {
 const PRICES = Array.from({ length: 41 }, (_, i) => i - 15);
 
 describe('the optimum', () => {
-  it('equals that of the linear programme: a transportation solver bounds it below, its dual above', () => {
+  it('equals that of the linear programme: a transportation solver bounds it below, its dual above', async () => {
     let gains = 0;
     let crossings = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(communities({ fees: true, values: true }), (step) => {
         const welfare = Number(solved(step));
         expect(welfare).toBe(transportWelfare(step));

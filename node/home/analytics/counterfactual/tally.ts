@@ -8,7 +8,7 @@ import { ACTION_KINDS } from '../../../chain/protocol/action-kinds.ts';
 import type { SettlementLine, Trade } from '../../../chain/protocol/receipts.ts';
 import type { Genesis, Policy } from '../../../chain/protocol/types.ts';
 import { BPS_ONE } from '../../../chain/protocol/units.ts';
-import { getOrInsert, groupBy } from '../../../platform/util/maps.ts';
+import { getOrInsert } from '../../../platform/util/maps.ts';
 import type { CommunityStep } from '../kpi/community-step.ts';
 import { billedPrices, communityStepOf } from '../kpi/settled-step.ts';
 
@@ -116,7 +116,7 @@ export function createTallyBook(
       }
       for (const trade of receipts.trades) if (isInside(trade.step)) openStep(trade.step).trades.push(trade);
 
-      for (const [step, lines] of groupBy(receipts.settlements, (line) => line.step))
+      for (const [step, lines] of Map.groupBy(receipts.settlements, (line) => line.step))
         if (isInside(step)) settle(step, lines, policy);
 
       for (const { kind, member, fromStep: first, untilStep } of receipts.actions) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { createRng } from '../../../platform/util/rng.ts';
 import { optimum } from '../baselines/optimum.ts';
@@ -6,9 +6,9 @@ import { communities } from '../baselines/testing/markets.ts';
 import { welfareNanoEur } from '../baselines/welfare.ts';
 import { bestWelfareNanoEur } from './best-welfare.ts';
 
-it('equals that of the linear programme, including fees', () => {
+it('equals that of the linear programme, including fees', async () => {
   let crossings = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(communities({ fees: true, values: false }), (step) => {
       const { trades, networkFeesNanoEur } = optimum(step, createRng(0n));
       expect(bestWelfareNanoEur(step)).toBe(welfareNanoEur(step, trades));

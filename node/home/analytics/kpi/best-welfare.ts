@@ -37,7 +37,7 @@ export function bestWelfareNanoEur(step: BaselineStep): bigint {
   zones.sort((a, b) => a.fee - b.fee);
   const sellers = zones.filter(({ surplusWh }) => surplusWh > 0);
   const buyers = zones.filter(({ deficitWh }) => deficitWh > 0);
-  for (let s = 0, b = 0; s < sellers.length && b < buyers.length; ) {
+  for (let s = 0, b = 0; s < sellers.length && b < buyers.length;) {
     const [seller, buyer] = [sellers[s]!, buyers[b]!];
     const gain = marginMicroEurPerKwh - seller.fee - buyer.fee;
     if (gain <= 0) break;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   createUnitPrices,
@@ -17,12 +17,12 @@ describe('gini', () => {
     expect(gini([1n, 2n, 3n])).toBeCloseTo(2 / 9, 12);
   });
 
-  it('treats losses by magnitude and stays within 0..1', () => {
+  it('treats losses by magnitude and stays within 0..1', async () => {
     expect(gini([-5n, -5n])).toBe(0);
     expect(gini([-5n, 5n])).toBe(0.5);
     expect(gini([0n, 0n])).toBeNull();
     expect(gini([])).toBeNull();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.bigInt({ min: -50n, max: 50n })), (amounts) => {
         const value = gini(amounts);
         if (value === null) expect(amounts.every((amount) => amount === 0n)).toBe(true);
@@ -31,8 +31,8 @@ describe('gini', () => {
     );
   });
 
-  it('equals the published double sum for non-negative amounts', () => {
-    fc.assert(
+  it('equals the published double sum for non-negative amounts', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.bigInt({ min: 0n, max: 1_000n }), { minLength: 1 }), (amounts) => {
         const x = amounts.map(Number);
         const mean = x.reduce((sum, amount) => sum + amount, 0) / x.length;

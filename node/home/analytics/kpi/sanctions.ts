@@ -1,7 +1,6 @@
 /** The suspensions and expulsions of a run, read from the actions in its blocks. */
 import { accountName } from '../../../chain/protocol/accounts.ts';
 import { ACTION_KINDS } from '../../../chain/protocol/action-kinds.ts';
-import { groupBy } from '../../../platform/util/maps.ts';
 import { sumBy } from '../../../platform/util/sums.ts';
 
 export interface Sanction {
@@ -80,7 +79,7 @@ export function sumSuspendedTrade(
   sanctions: readonly Sanction[],
   trades: readonly { kind: string; step: number; seller: string; buyer: string; energyWh: number }[],
 ): SuspendedTrade {
-  const byMember = groupBy(sanctions, ({ member }) => member);
+  const byMember = Map.groupBy(sanctions, ({ member }) => member);
   const isSuspended = (member: string, step: number): boolean =>
     byMember.get(member)?.some((sanction) => suspendsIn(sanction, step)) ?? false;
 

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { dataFile } from '../../../platform/util/testing/data-file.ts';
 import { DAY_MS, HOUR_MS } from '../../../platform/util/time.ts';
@@ -117,8 +117,8 @@ describe('createPvForecaster', () => {
     expect(soonWh).toBeGreaterThan(0);
   });
 
-  it('is deterministic, and tolerates any meter values', () => {
-    fc.assert(
+  it('is deterministic, and tolerates any meter values', async () => {
+    await fc.assert(
       fc.property(
         fc.array(
           fc.record({ skip: fc.integer({ min: 0, max: 40 }), energyWh: fc.integer({ min: -5, max: 9000 }) }),

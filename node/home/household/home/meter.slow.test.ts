@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createClearness } from '../../../inputs/feeds/clearness.ts';
 import { createClimate } from '../../../inputs/feeds/climate.ts';
@@ -53,8 +53,8 @@ describe('the registers', () => {
     },
   );
 
-  it('conserve energy to the last W x ms, never fall, and follow the power', () => {
-    fc.assert(
+  it('conserve energy to the last W x ms, never fall, and follow the power', async () => {
+    await fc.assert(
       fc.property(
         fc.record({
           seed: fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }),

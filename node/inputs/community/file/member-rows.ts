@@ -1,6 +1,6 @@
 /** Joins the rows of one member in a spreadsheet that has a row per meter. */
 import { isDeepStrictEqual } from 'node:util';
-import { getOrInsert, groupBy } from '../../../platform/util/maps.ts';
+import { getOrInsert } from '../../../platform/util/maps.ts';
 import { meterKey } from './billing-schema.ts';
 import { findJoinDoubt, findSharedIdentifiers, type JoinDoubt } from './member-identity.ts';
 import { addQuantities } from './member-quantities.ts';
@@ -63,7 +63,7 @@ function groupRows(rows: readonly ReadRow[]): ReadRow[][] {
   for (const { number, name } of rows.map(({ values }) => values))
     if (number && name) getOrInsert(numbers, name.normalize(), () => new Set()).add(number);
 
-  const groups = groupBy(rows, (row) => {
+  const groups = Map.groupBy(rows, (row) => {
     // Some lists give the number only in a member's first row.
     const name = row.values.name?.normalize();
     const [only, other] = numbers.get(name) ?? [];

@@ -115,8 +115,7 @@ export function requireTemperature(hours: WeatherHour[]): WeatherHour[] {
 
 /** A weather request. Dates are UTC days, YYYY-MM-DD. */
 export type WeatherQuery =
-  | { readonly kind: 'forecast' }
-  | { readonly kind: 'archive'; readonly from: string; readonly to: string };
+  { readonly kind: 'forecast' } | { readonly kind: 'archive'; readonly from: string; readonly to: string };
 
 export interface WeatherPlace {
   readonly latitudeMicroDeg: number;

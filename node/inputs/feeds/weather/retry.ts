@@ -31,8 +31,7 @@ export const RETRY_LIMITS: RetryLimits = {
 
 /** The response body, or the failure and the earliest retry time. */
 export type RequestResult =
-  | { readonly text: string }
-  | { readonly problem: WattmeshError; readonly notBeforeMs: number | null };
+  { readonly text: string } | { readonly problem: WattmeshError; readonly notBeforeMs: number | null };
 
 /** Delay in ms from a Retry-After header (RFC 9110, 10.2.3: seconds or a date); null if absent or invalid. */
 export function retryAfterMs(header: string | null, nowMs: number): number | null {
@@ -130,7 +129,7 @@ async function attempt(
 ): Promise<string> {
   let response: Response;
   let text: string;
-  // Node 20 may garbage-collect an AbortSignal.timeout that only AbortSignal.any refers to, and it then never fires.
+  // The reason of an AbortSignal.timeout would not name the limit.
   const timeout = new AbortController();
   const expire = () => timeout.abort(new Error(`timeout after ${limits.timeoutMs / 1000} s`));
   const timer = setTimeout(expire, limits.timeoutMs).unref();

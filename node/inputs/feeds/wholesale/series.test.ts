@@ -1,9 +1,9 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { MINUTE_MS } from '../../../platform/util/time.ts';
 import { priceSeries } from './series.ts';
 
-it('averages like a minute-by-minute sum, and gives no mean across a gap', () => {
+it('averages like a minute-by-minute sum, and gives no mean across a gap', async () => {
   const period = fc.record({
     gap: fc.constantFrom(0, 0, 0, 15),
     length: fc.constantFrom(15, 30, 60),
@@ -31,5 +31,5 @@ it('averages like a minute-by-minute sum, and gives no mean across a gap', () =>
       );
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });

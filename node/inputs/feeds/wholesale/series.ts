@@ -26,7 +26,7 @@ export function priceSeries(prices: readonly WholesalePrice[]): PriceSeries {
       const endMs = startMs + lengthMs;
       // Exact: the highest price times the longest step, a day, is below 2^51.
       let sum = 0;
-      for (let atMs = startMs; atMs < endMs; ) {
+      for (let atMs = startMs; atMs < endMs;) {
         const period = periodAt(atMs);
         if (period === null) return null;
         const untilMs = Math.min(endMs, period.startUtcMs + period.lengthMs);

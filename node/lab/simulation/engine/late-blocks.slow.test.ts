@@ -1,5 +1,5 @@
 /** What random block times must not cost a member: its reading, or the time to deliver what it sold. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { chooseTimestampMs } from '../../../chain/core/block-time.ts';
 import { ASK } from '../../../chain/market/clearing/interface.ts';
@@ -123,7 +123,7 @@ describe('the expected fill', () => {
     for (const [step, fills] of cleared) expect(await told.get(step)).toEqual(fills);
 
     const { core } = simulation.machines[3];
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.uint8Array({ maxLength: 9 }),
         (bytes) => (answerFill(core, bytes) === null) === (bytes.length !== 8),

@@ -1,5 +1,4 @@
 /** `dist/hosted-meters.mjs`: the simulated meters of a single-process testnet, which its process loads. */
-import '../../../platform/util/polyfill.ts';
 import type { StartMeters } from '../../../daemon/host/single-process.ts';
 import { METERS, processFolder } from '../../../inputs/community/folder.ts';
 import { hasCode } from '../../../platform/util/errors.ts';

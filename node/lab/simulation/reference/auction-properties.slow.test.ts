@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createBook } from '../../../chain/market/clearing/book.ts';
 import { clearKda } from '../../../chain/market/clearing/kda.ts';
@@ -68,9 +68,9 @@ const shapes: Record<string, Shape> = {
 
 describe('the reference auction and the node', () => {
   for (const [name, shape] of Object.entries(shapes)) {
-    it(`agree on every fill and price: ${name}`, () => {
+    it(`agree on every fill and price: ${name}`, async () => {
       let traded = 0;
-      fc.assert(
+      await fc.assert(
         fc.property(markets(shape), ({ rows, fees }) => {
           const node = clearKda(createBook(rows), { feeMicroEurPerKwh: fees });
           const reference = clearAuction(

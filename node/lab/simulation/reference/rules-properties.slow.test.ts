@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { AUCTION_RULES } from '../../../chain/market/clearing/auction-rules.ts';
 import { createBook } from '../../../chain/market/clearing/book.ts';
@@ -29,9 +29,9 @@ const markets = fc.record({
 
 describe('the rules of the reference and of the node', () => {
   const names = Object.keys(AUCTION_RULES) as (keyof typeof AUCTION_RULES)[];
-  it.each(names)('agree on every fill: %s', (name) => {
+  it.each(names)('agree on every fill: %s', async (name) => {
     let traded = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(markets, ({ rows: drawn, isOneZone, fees, prices }) => {
         const byOrder = [...drawn].sort((a, b) => a.order - b.order);
         const rows = drawn.map((entry) => ({
@@ -105,9 +105,9 @@ describe.each([5, 7])('the objectives of the reference and of the node, version 
   const nextToClear = 7;
   const seen = new Set<string>();
 
-  it.each([0, 1, 2, 3, 4])('agree on counts, factors, suspensions and reasons: %i', (objective) => {
+  it.each([0, 1, 2, 3, 4])('agree on counts, factors, suspensions and reasons: %i', async (objective) => {
     const lines = fc.array(audited, { minLength: 1, maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(lines, fc.constantFrom(-1, 0, 1, 5000), (members, dearer) => {
         const wholesale = genesis.params.defaultWholesaleMicroEurPerKwh + dearer;
         const policy = { ...genesis.policy, objective };

@@ -50,7 +50,7 @@ async function tryPlan(search: Search, plan: Plan): Promise<boolean> {
 
 async function dropFaults(search: Search): Promise<void> {
   for (let size = Math.ceil(search.plan.faults.length / 2); size >= 1; size = Math.floor(size / 2)) {
-    for (let i = 0; i < search.plan.faults.length; ) {
+    for (let i = 0; i < search.plan.faults.length;) {
       const { faults } = search.plan;
       const left = [...faults.slice(0, i), ...faults.slice(i + size)];
       if (!(await tryPlan(search, { ...search.plan, faults: left }))) i += size;

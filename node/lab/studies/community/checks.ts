@@ -23,7 +23,7 @@ async function isFinalOnAll({ nodes }: HouseholdRun, height: number): Promise<bo
  */
 async function restDisks({ simulation }: HouseholdRun): Promise<void> {
   const tips = () => simulation.machines.map(({ core }) => core?.chain.tip().idHex).join();
-  for (let before = ''; before !== tips(); ) {
+  for (let before = ''; before !== tips();) {
     before = tips();
     await simulation.run(DISK_REST_MS);
   }

@@ -5,7 +5,7 @@ import { createPriceForecaster } from '../../../home/forecast/prices/forecaster.
 import { type PointMetrics, type PointScored, scorePoints } from '../../../home/forecast/prices/metrics.ts';
 import { cloudlessHours, createPvForecaster } from '../../../home/forecast/pv/forecaster.ts';
 import type { Place } from '../../../home/forecast/solar.ts';
-import { getOrInsert, groupBy } from '../../../platform/util/maps.ts';
+import { getOrInsert } from '../../../platform/util/maps.ts';
 import { HOUR_MS } from '../../../platform/util/time.ts';
 import type { Period } from './period.ts';
 
@@ -93,7 +93,7 @@ function runNode(series: Series, period: Scoring, fromDay: number, untilDay: num
     const batches =
       period.horizon === 24
         ? [samples]
-        : groupBy(samples, ({ startMs }) => Math.floor(startMs / HOUR_MS)).values();
+        : Map.groupBy(samples, ({ startMs }) => Math.floor(startMs / HOUR_MS)).values();
 
     for (const batch of batches) {
       for (const { startMs, value, lastWeek } of day < period.firstDay ? [] : batch) {

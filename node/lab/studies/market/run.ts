@@ -37,7 +37,6 @@ import { supplierTermsForAgent } from '../../../inputs/tariffs/supplier.ts';
 import { yieldToSignal } from '../../../platform/time/yield.ts';
 import { toHex } from '../../../platform/util/bytes.ts';
 import { assert } from '../../../platform/util/errors.ts';
-import { groupBy } from '../../../platform/util/maps.ts';
 import { createRng } from '../../../platform/util/rng.ts';
 import type { FindController } from '../controller.ts';
 import { createOffChainBook } from '../savings/off-chain.ts';
@@ -327,7 +326,7 @@ function* record(study: Study, block: StudyBlock): Generator<SettledStep> {
   }
   for (const trade of receipts.trades) open.get(trade.step)!.trades.push(trade);
 
-  const settled = groupBy<number, RegulatedLine>(receipts.settlements, (line) => line.step);
+  const settled = Map.groupBy<number, RegulatedLine>(receipts.settlements, (line) => line.step);
   for (const action of block.decrees?.receipts.actions ?? []) {
     // Only rewards and penalties have no reference.
     if (action.posting?.reference !== 0n) continue;

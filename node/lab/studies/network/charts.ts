@@ -2,7 +2,6 @@
 
 import type { Axis, Band, Series } from '../../../outputs/charts/spec.ts';
 import { colourAt, drawChart, type ReportChart } from '../../../outputs/reports/html/charts.ts';
-import { groupBy } from '../../../platform/util/maps.ts';
 import { formatSetting, listVaried, SETTINGS, type SettingName } from './text.ts';
 import type { NetworkEstimate, NetworkRow } from './types.ts';
 
@@ -84,7 +83,9 @@ function drawPlot(rows: readonly NetworkRow[], plot: Plot): ReportChart | null {
     isNamed ? categories.indexOf(formatSetting(row, along)) : row[along];
 
   const sorted = rows.toSorted((a, b) => readX(a) - readX(b));
-  const groups = groupBy(sorted, (row) => others.map((name) => `${SETTINGS[name].describe(row)}, `).join(''));
+  const groups = Map.groupBy(sorted, (row) =>
+    others.map((name) => `${SETTINGS[name].describe(row)}, `).join(''),
+  );
 
   const series: Series[] = [];
   const bands: Band[] = [];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { HomeModel } from '../../../home/household/model.ts';
 import { createOptimumSolver, type OptimumOptions } from './optimum.ts';
@@ -95,7 +95,7 @@ it('equals an exhaustive search with unequal batteries, varying prices and charg
     maxLength: 4,
   });
   await fc.assert(
-    fc.asyncProperty(fc.tuple(home, home), steps, fc.constantFrom(0, 7), async (homes, day, charges) => {
+    fc.property(fc.tuple(home, home), steps, fc.constantFrom(0, 7), async (homes, day, charges) => {
       expect((await solve(homes, day, charges)).cents).toBeCloseTo(search(homes, day, charges), 4);
     }),
     { seed: 1, numRuns: 30 },

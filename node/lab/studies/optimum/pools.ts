@@ -1,6 +1,6 @@
 /** Merges members' devices into pools, which bounds the size of the linear programme. */
 import type { FlexibleLoad } from '../../../home/household/flexible.ts';
-import { getOrInsert, groupBy } from '../../../platform/util/maps.ts';
+import { getOrInsert } from '../../../platform/util/maps.ts';
 import { hasDevices, type OptimumMember } from './members.ts';
 
 export const MAX_POOLS = 32;
@@ -59,7 +59,7 @@ function poolOf(group: readonly Entry[], { hasBattery, kinds, isMetered }: Conte
 
 /** Entries with the same key pool exactly. Beyond `most` keys, neighbours with the same supplier are merged too. */
 function merge(entries: readonly Entry[], keyOf: (entry: Entry) => string, most: number, contents: Contents) {
-  const alike = groupBy(entries, keyOf);
+  const alike = Map.groupBy(entries, keyOf);
   const groups = new Map<string, Entry[]>();
   for (const [i, group] of [...alike.values()].entries()) {
     const position = Math.floor((i * Math.min(most, alike.size)) / alike.size);

@@ -4,7 +4,7 @@
  */
 import type { Highs } from 'highs';
 import { BPS_ONE } from '../../../chain/protocol/units.ts';
-import { getOrInsert, groupBy } from '../../../platform/util/maps.ts';
+import { getOrInsert } from '../../../platform/util/maps.ts';
 import type { PoolLimits } from './limits.ts';
 import { type Entries, LinearModel } from './linear-model.ts';
 import { addIncentive, addMarket, type MarketStep, type Meter, type MeterSide } from './market.ts';
@@ -154,7 +154,7 @@ function addMarkets<Step extends DispatchStep>(model: LinearModel, window: Dispa
   if (incentiveOf === null) return steps.map(addStepMarket);
 
   // The incentive is paid on the energy that is shared within an hour.
-  const hours = groupBy(steps, (step) => step.hour);
+  const hours = Map.groupBy(steps, (step) => step.hour);
 
   return [...hours.values()].flatMap((hour) => {
     const paid = addIncentive(model, hour, incentiveOf(hour));

@@ -9,7 +9,6 @@ import { isInverted } from '../../../chain/market/tariff.ts';
 import { calendarMs } from '../../../chain/market/windows.ts';
 import { createIncentiveTally, type Incentive } from '../../../inputs/tariffs/italy.ts';
 import type { IncentiveSpec } from '../../../inputs/tariffs/schema.ts';
-import { groupBy } from '../../../platform/util/maps.ts';
 import type { PlanPeriod, PricedSupplier } from './prices.ts';
 
 export interface NettedMember {
@@ -33,7 +32,7 @@ function stepsByPrices(steps: number, suppliers: readonly PricedSupplier[]): num
   let groups = [Array.from({ length: steps }, (_, step) => step)];
   for (const { prices, isConstant } of suppliers) {
     if (isConstant) continue;
-    groups = groups.flatMap((group) => [...groupBy(group, (step) => prices[step]).values()]);
+    groups = groups.flatMap((group) => [...Map.groupBy(group, (step) => prices[step]).values()]);
   }
   return groups;
 }

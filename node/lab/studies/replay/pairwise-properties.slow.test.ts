@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { matchPairwise } from './pairwise.ts';
 
@@ -14,8 +14,8 @@ const orders = fc
   .map((rows) => rows.map((row, member) => ({ member, ...row })));
 
 describe('matchPairwise', () => {
-  it('agrees with matching 1 Wh at a time', () => {
-    fc.assert(
+  it('agrees with matching 1 Wh at a time', async () => {
+    await fc.assert(
       fc.property(orders, (rows) => {
         const units = (side: string, direction: number) =>
           rows
@@ -41,14 +41,14 @@ describe('matchPairwise', () => {
     );
   });
 
-  it('does not depend on the order of the rows, and no pair trades twice', () => {
+  it('does not depend on the order of the rows, and no pair trades twice', async () => {
     const shuffled = orders.chain((rows) =>
       fc.record({
         rows: fc.constant(rows),
         again: fc.shuffledSubarray(rows, { minLength: rows.length }),
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(shuffled, ({ rows, again }) => {
         const trades = matchPairwise(rows);
         expect(matchPairwise(again)).toEqual(trades);

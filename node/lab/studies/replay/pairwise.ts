@@ -21,7 +21,7 @@ export function matchPairwise(orders: readonly Order[]): ReplayTrade[] {
   let bidLeftWh = bids[0]?.energyWh ?? 0;
   let askLeftWh = asks[0]?.energyWh ?? 0;
 
-  for (let b = 0, a = 0; b < bids.length && a < asks.length; ) {
+  for (let b = 0, a = 0; b < bids.length && a < asks.length;) {
     const [bid, ask] = [bids[b]!, asks[a]!];
     if (bid.limitMicroEurPerKwh < ask.limitMicroEurPerKwh) break;
 

@@ -3,7 +3,6 @@
 import { cleanText, TableError } from '../../../inputs/tables/table.ts';
 import type { Zip } from '../../../inputs/tables/zip.ts';
 import { decodeText } from '../../../platform/files/read-file.ts';
-import { groupBy } from '../../../platform/util/maps.ts';
 import { sumBy } from '../../../platform/util/sums.ts';
 import { type CamtEntry, type CamtFile, joinEntries, parseCamtFile } from './camt.ts';
 import type { BankStatement } from './transaction.ts';
@@ -62,7 +61,7 @@ export function parseCamtArchive(zip: Zip): BankStatement {
   const names = zip.names.filter((name) => !NO_DATA.test(name)).sort();
   const files = names.map((name) => readMember(zip, name));
 
-  const days = groupBy(dropRepeats(files), ({ date, account }) => `${date}/${account}`);
+  const days = Map.groupBy(dropRepeats(files), ({ date, account }) => `${date}/${account}`);
 
   return joinEntries({
     accounts: files.flatMap(({ accounts }) => accounts),

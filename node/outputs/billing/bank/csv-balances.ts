@@ -1,6 +1,5 @@
 /** Checks a bank's table against its own balances. This needs no word for "debit". */
 import { type Row, TableError, textAt } from '../../../inputs/tables/table.ts';
-import { groupBy } from '../../../platform/util/maps.ts';
 import { centsText, sumCents } from '../cents.ts';
 import { findLabel, LABELS, readBalance } from './csv-balance-rows.ts';
 import { isDate } from './csv-headerless.ts';
@@ -150,7 +149,7 @@ function listBestSteps(table: BankTable, entries: readonly ReadRow[]): Step[] {
   if (table.columns.balance < 0) return [];
 
   const countFits = (steps: readonly Step[]) => steps.filter(({ fits }) => fits).length;
-  return [...groupBy(entries, ({ currency }) => currency).values()].flatMap((own) => {
+  return [...Map.groupBy(entries, ({ currency }) => currency).values()].flatMap((own) => {
     const readings = listOrders(own).map((rows) => listSteps(table, rows));
     return readings.sort((a, b) => countFits(b) - countFits(a))[0]!;
   });

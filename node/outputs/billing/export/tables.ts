@@ -1,5 +1,4 @@
 /** A year's CSV files. Each column of amounts can be added up. */
-import { groupBy } from '../../../platform/util/maps.ts';
 import { centsText, sumCents } from '../cents.ts';
 import { formatTable } from '../column-table.ts';
 import { sumAmounts, type Year } from './year.ts';
@@ -70,7 +69,7 @@ export function vatCsv({ documents, currency }: Year): string {
       amounts.map((own) => ({ ...own, issued: date.slice(0, 7), month: issue.month })),
     )
     .filter(({ direction }) => direction !== 'other');
-  const groups = groupBy(taxed, (own) => [own.issued, own.month, own.direction, own.vatBps].join());
+  const groups = Map.groupBy(taxed, (own) => [own.issued, own.month, own.direction, own.vatBps].join());
 
   const rows = [...groups]
     .sort(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }))

@@ -1,7 +1,6 @@
 /** A year of the books: documents by their day of issue, and money by the day on which it moved. */
 
 import { accountKey } from '../../../inputs/community/file/billing-schema.ts';
-import { groupBy } from '../../../platform/util/maps.ts';
 import { sumBy } from '../../../platform/util/sums.ts';
 import type { Account, IssuedDocument } from '../books/account.ts';
 import { assignMemberIds } from '../books/identity.ts';
@@ -41,7 +40,7 @@ function listAmounts({ documents }: Ledger, { invoice: { lines, corrects } }: Is
   const corrected = corrects === null ? [] : documents.get(corrects)!.invoice.lines;
   const parts = [...lines.map((line) => toAmount(line, 1)), ...corrected.map((line) => toAmount(line, -1))];
 
-  return [...groupBy(parts, ({ kind, direction, vatBps }) => `${kind} ${direction} ${vatBps}`).values()]
+  return [...Map.groupBy(parts, ({ kind, direction, vatBps }) => `${kind} ${direction} ${vatBps}`).values()]
     .map((own) => ({
       ...own[0]!,
       netCents: sumBy(own, ({ netCents }) => netCents),

@@ -1,5 +1,5 @@
 /** Consecutive months, shortened to days. Calculation 1 must keep the faulty results with which it was released. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { owedNanoEur } from '../../../chain/accounting/period.ts';
 import { contract, decree } from '../../../chain/market/testing/helpers.ts';
@@ -125,13 +125,13 @@ describe('a late reading', () => {
     ]);
   });
 
-  it('leaves each Wh billed and levied once, whichever earlier steps the files cover', () => {
+  it('leaves each Wh billed and levied once, whichever earlier steps the files cover', async () => {
     const [FROM, STEPS, ENDS] = [DAY + 8, DAY + 24, [DAY + 12, DAY + 16, DAY + 20, DAY + 24]];
     const flows = fc.array(fc.integer({ min: -2000, max: 2000 }), { minLength: STEPS, maxLength: STEPS });
     const covered = fc.array(fc.boolean(), { minLength: 12, maxLength: 12 });
     const bodies = announcing((step) => ({ importLevyMicroEurPerKwh: step >= FROM ? 100_000 : 0 }));
 
-    fc.assert(
+    await fc.assert(
       fc.property(flows, covered, fc.nat(11), fc.nat(3), (wh, isCovered, start, end) => {
         const isSilent = (step: number) => step >= FROM + start && step < DAY + 20 + end;
         const market = runMarket({

@@ -58,7 +58,7 @@ async function readRecorded(
   const policies = new Map<string, Policy>();
   const steps: RecordedStep[] = [];
   let opening = { grantNanoEur: 0n, savingsNanoEur: [] as bigint[] };
-  for (let next = fromStep; next < untilStep; ) {
+  for (let next = fromStep; next < untilStep;) {
     const page = await client.call('billing_getSteps', { fromStep: next, untilStep });
     if (steps.length === 0)
       opening = { grantNanoEur: BigInt(page.grantNanoEur), savingsNanoEur: page.savingsNanoEur.map(BigInt) };

@@ -5,7 +5,6 @@ import { findOutage } from '../../../chain/accounting/carry.ts';
 import { sumBooked } from '../../../chain/accounting/corrections.ts';
 import { DIRECTIONS, type Direction, type Outage } from '../../../chain/accounting/official-readings.ts';
 import { cancelledIn } from '../../../chain/accounting/period.ts';
-import { groupBy } from '../../../platform/util/maps.ts';
 import { sum, sumBigints, sumBy } from '../../../platform/util/sums.ts';
 import { addMonths } from '../../../platform/util/time.ts';
 import { withKwh } from '../../reports/format.ts';
@@ -88,7 +87,7 @@ function addRows(a: MemberRow, b: MemberRow): MemberRow {
 /** Members with official data or a difference. */
 export function listMemberRows(months: readonly SettledMonth[]): MemberRow[] {
   const rows = months.flatMap((settled) => settled.members.map((member) => memberRow(settled, member)));
-  return [...groupBy(rows, ({ member }) => member).values()]
+  return [...Map.groupBy(rows, ({ member }) => member).values()]
     .map((own) => own.reduce(addRows))
     .filter((row) => row.import || row.export || row.differenceNanoEur !== '0' || row.bookedNanoEur !== '0')
     .sort((a, b) => a.member.localeCompare(b.member, 'en', { numeric: true }));

@@ -1,5 +1,5 @@
 /** After any failure, final settlement on the true readings and prices gives the balances of a fault-free chain. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { owedNanoEur } from '../../../chain/accounting/period.ts';
 import { ask, balanceOf, bid, contract, observation } from '../../../chain/market/testing/helpers.ts';
@@ -66,8 +66,8 @@ function draw(seed: bigint) {
   return { rng, actual, calm, disturbed, priceOver: pricesOf((step) => prices[step]!) };
 }
 
-it('leaves no trace of lost and false readings, stopped nodes and absent oracles', () => {
-  fc.assert(
+it('leaves no trace of lost and false readings, stopped nodes and absent oracles', async () => {
+  await fc.assert(
     fc.property(seeds, (seed) => {
       const { actual, calm, disturbed, priceOver } = draw(seed);
       const [expected, market] = [runMarket(calm), runMarket(disturbed)];
@@ -89,9 +89,9 @@ it('leaves no trace of lost and false readings, stopped nodes and absent oracles
   );
 });
 
-it("repeats the chain's rewards, penalties and refunds from any step on, and accounts for the fund's change", () => {
+it("repeats the chain's rewards, penalties and refunds from any step on, and accounts for the fund's change", async () => {
   const paid = { penalties: 0n, rewards: 0n };
-  fc.assert(
+  await fc.assert(
     fc.property(seeds, (seed) => {
       const { rng, actual, disturbed, priceOver } = draw(seed);
       const orders = (step: number) =>

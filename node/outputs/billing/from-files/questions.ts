@@ -8,7 +8,6 @@ import {
 import { writeChoice } from '../../../inputs/community/file/save-choice.ts';
 import { overlaps, periodOf } from '../../../inputs/meter-exports/series.ts';
 import { listOf } from '../../../inputs/tables/table.ts';
-import { groupBy } from '../../../platform/util/maps.ts';
 import { addMonths } from '../../../platform/util/time.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { withKwh } from '../../reports/format.ts';
@@ -55,7 +54,7 @@ export function listAskedMeters(
   return members.flatMap((member, i) => {
     const invoice = invoices.get(accountKey(member.entry));
     const isKnown = invoice !== undefined && agreesWith(invoice, member, flows[i]!);
-    const byMeter = groupBy(flows[i]!, ({ meter }) => meter);
+    const byMeter = Map.groupBy(flows[i]!, ({ meter }) => meter);
     return [...byMeter.values()].map((own) => ({ member: member.entry.name, flows: own, isKnown }));
   });
 }
@@ -138,7 +137,7 @@ export function askUnits(meters: readonly AskedMeter[]): string[] {
 
   return [
     'In which unit are these layouts? Their files state none.',
-    ...[...groupBy(open, ({ layout }) => layout)].flatMap(([layout, own]) => [
+    ...[...Map.groupBy(open, ({ layout }) => layout)].flatMap(([layout, own]) => [
       `  ${writeChoice({ layout, unit: 'UNIT' })}`,
       ...own.map(({ total }) => total),
     ]),

@@ -13,7 +13,6 @@ import {
   sliceSeries,
   totalWh,
 } from '../../../inputs/meter-exports/series.ts';
-import { groupBy } from '../../../platform/util/maps.ts';
 import { sumBy } from '../../../platform/util/sums.ts';
 import type { MemberTotals, MeterTotal } from '../model/totals.ts';
 import { contains, intersect, isEmpty, measureIn } from '../spans.ts';
@@ -100,7 +99,7 @@ export function groupByPoint(flows: readonly Flow[]): (readonly Flow[])[] {
   const first = flows.find(({ meter }) => meter !== '');
   if (first === undefined || flows.some(isBehindMeter)) return [flows];
 
-  return [...groupBy(flows, ({ meter }) => meterKey(meter || first.meter)).values()];
+  return [...Map.groupBy(flows, ({ meter }) => meterKey(meter || first.meter)).values()];
 }
 
 /** A standstill, and a gap whose total the register gave, each have another remedy than the series' other gaps. */

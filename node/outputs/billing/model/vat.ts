@@ -1,6 +1,5 @@
 /** VAT by rate and direction. The community and a member are different sellers, so their VAT is never netted. */
 import { listOf } from '../../../inputs/tables/table.ts';
-import { groupBy } from '../../../platform/util/maps.ts';
 import { sumBy } from '../../../platform/util/sums.ts';
 import type { Invoice, InvoiceLine, Issue } from './invoice.ts';
 
@@ -15,7 +14,7 @@ export const isSaleLine = ({ kind, netCents, isSale }: InvoiceLine): boolean =>
 
 /** The community's sales come first, then the member's, each by falling rate. */
 export function sumVat(lines: readonly InvoiceLine[]): VatSum[] {
-  return [...groupBy(lines, (line) => `${isSaleLine(line)} ${line.vatBps}`).values()]
+  return [...Map.groupBy(lines, (line) => `${isSaleLine(line)} ${line.vatBps}`).values()]
     .map((group) => ({
       isSale: isSaleLine(group[0]!),
       vatBps: group[0]!.vatBps,

@@ -1,7 +1,6 @@
 /** Stores each bank entry once, although statements overlap and their formats describe it differently. */
 
 import { isSameCell } from '../../../inputs/tables/shown-numbers.ts';
-import { groupBy } from '../../../platform/util/maps.ts';
 import type { BankStatement, BankTransaction } from '../bank/transaction.ts';
 import { type EntryState, isFromChain, shortId } from '../books/ledger.ts';
 import { centsText } from '../cents.ts';
@@ -76,7 +75,7 @@ function createUnhashedSearch(draft: Draft, { layout, transactions }: BankStatem
  */
 function resolveRereadRows(draft: Draft, statement: BankStatement): Map<BankTransaction, string> {
   const hashed = [...draft.ledger.entries.values()].filter(({ row }) => row !== undefined);
-  const byRow = groupBy(hashed, ({ row }) => row);
+  const byRow = Map.groupBy(hashed, ({ row }) => row);
 
   const takeUnhashed = createUnhashedSearch(draft, statement);
   const kept = new Map<BankTransaction, string>();
@@ -120,7 +119,7 @@ export function storeEntries(
   const others = [...draft.ledger.entries.values()].filter(
     (own) => !isFromChain(own) && !known.includes(own),
   );
-  const unpaired = groupBy(others, (entry) => keyOf(draft, entry));
+  const unpaired = Map.groupBy(others, (entry) => keyOf(draft, entry));
 
   // Banks' own references cannot pair entries: they differ between CAMT and CSV, and CSV often has none.
   const likenesses: ((stored: EntryState, read: BankTransaction) => boolean)[] = [

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, expect, it, vi } from 'vitest';
 import { readCommunityFile } from '../../../inputs/community/file/read.ts';
 import { createRng } from '../../../platform/util/rng.ts';
@@ -27,9 +27,15 @@ function playYear(seed: bigint): void {
   }
 }
 
-function playYears(): void {
+async function playYears(): Promise<void> {
   const seeds = fc.noBias(fc.bigInt(0n, 2n ** 32n));
-  fc.assert(fc.property(seeds, playYear), { numRuns: 25, endOnFailure: true, includeErrorInReport: true });
+  const plugins = [fc.defaultReporter({ includeErrorInReport: true })];
+  await fc.assert(fc.property(seeds, playYear), {
+    numRuns: 25,
+    endOnFailure: true,
+    noDefaultPlugins: true,
+    plugins,
+  });
 }
 
 /** `fault` returns the verdict that replaces the right one, if any. */
@@ -81,7 +87,7 @@ afterEach(() => vi.restoreAllMocks());
 
 it("orders no more than the statements justify, and ends each year with the model's balances", playYears);
 
-it.each(Object.entries(FAULTS))('finds the planted fault that %s', (_, plant) => {
+it.each(Object.entries(FAULTS))('finds the planted fault that %s', async (_, plant) => {
   plant();
-  expect(playYears).toThrow(/is justified|balance of/);
+  await expect(playYears()).rejects.toThrow(/is justified|balance of/);
 });

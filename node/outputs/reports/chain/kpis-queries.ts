@@ -15,7 +15,7 @@ async function askPriceForecasts(
   const perDay = DAY_MS / stepMs;
   const paid = new Map<number, number>();
   const predicted = new Map<number, number>();
-  for (let toStep: number | null = steps - 1; toStep !== null; ) {
+  for (let toStep: number | null = steps - 1; toStep !== null;) {
     const page: Result<'price_getHistory'> = await call('price_getHistory', { toStep, limit: 500 });
     for (const { step, priceMicroEurPerKwh, predictedMicroEurPerKwh } of page.items) {
       if (priceMicroEurPerKwh !== null) paid.set(step, priceMicroEurPerKwh);

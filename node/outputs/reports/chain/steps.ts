@@ -11,7 +11,6 @@ import type { Genesis, Policy } from '../../../chain/protocol/types.ts';
 import type { OffChain } from '../../../home/analytics/kpi/community-step.ts';
 import { billedPrices, type HomeStep, type SettledStep } from '../../../home/analytics/kpi/settled-step.ts';
 import type { StandAloneFlow } from '../../../home/analytics/kpi/stand-alone.ts';
-import { groupBy } from '../../../platform/util/maps.ts';
 import type { ChainData, Clearing, Settlement, TradeReceipt } from './collect.ts';
 
 /** Behind-the-meter energies of one step. */
@@ -42,7 +41,7 @@ export interface ChainStep extends Omit<SettledStep, 'clearing' | 'prices' | 'or
 }
 
 export function groupByStep<T extends { step: number }>(entries: readonly T[]): Map<number, T[]> {
-  return groupBy(entries, ({ step }) => step);
+  return Map.groupBy(entries, ({ step }) => step);
 }
 
 export function decodeTrade(trade: TradeReceipt): Trade {

@@ -1,7 +1,6 @@
 /** Builds chart data from prosumer_stats.csv and blockchain_stats.csv. */
 import { parse } from 'csv-parse/sync';
 import { unescapeFormula } from '../../../platform/files/csv-output.ts';
-import { groupBy } from '../../../platform/util/maps.ts';
 import { mean } from '../../../platform/util/statistics.ts';
 import { sumBy } from '../../../platform/util/sums.ts';
 import { DAY_MS, HOUR_MS } from '../../../platform/util/time.ts';
@@ -252,7 +251,7 @@ function blockOf(path: string, row: Row): ChartBlock {
 export function parseChartData(given: { title: string; prosumers: CsvFile; blocks: CsvFile }): ChartData {
   const { title, prosumers, blocks } = given;
   const readings = readingsOf(prosumers, checked(prosumers.path, parseCsv(prosumers, PROSUMER)));
-  const bySteps = groupBy(readings, ({ row }) => numberOf(row.step));
+  const bySteps = Map.groupBy(readings, ({ row }) => numberOf(row.step));
 
   const steps = [...bySteps].sort(([a], [b]) => a - b).map(([step, held]) => stepOf(step, held));
   const members = membersOf(readings);

@@ -12,8 +12,8 @@ export interface TestBundle {
 }
 
 /**
- * For tests only: both sides of the miner as plain JavaScript, because a worker thread of Node 20 runs no
- * TypeScript. Inside `node_modules`, so that the bundle finds the optional packages.
+ * For tests only: both sides of the miner as plain JavaScript.
+ * Inside `node_modules`, so that the bundle finds the optional packages.
  */
 export async function bundleMiner(): Promise<TestBundle> {
   const cache = fileURLToPath(new URL('../../../../node_modules/.cache/', import.meta.url));
@@ -26,7 +26,7 @@ export async function bundleMiner(): Promise<TestBundle> {
     bundle: true,
     format: 'esm',
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     packages: 'external',
     logLevel: 'error',
   });

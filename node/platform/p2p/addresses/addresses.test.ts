@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { identityFromSeed } from '../identity.ts';
 import { decodeAddresses, encodeAddresses } from './address-frame.ts';
@@ -44,8 +44,8 @@ describe('parseAddress', () => {
     expect(parseAddress(text)).toBeNull();
   });
 
-  it('never throws', () => {
-    fc.assert(fc.property(fc.string(), (text) => void parseAddress(`/ip4/${text}`)));
+  it('never throws', async () => {
+    await fc.assert(fc.property(fc.string(), (text) => void parseAddress(`/ip4/${text}`)));
   });
 });
 
@@ -67,12 +67,12 @@ describe('address frames', () => {
     expect(decodeAddresses(encodeAddresses(list))).toEqual(list.slice(0, 32));
   });
 
-  it('decode to null unless canonically encoded', () => {
+  it('decode to null unless canonically encoded', async () => {
     const isCanonical = (bytes: Uint8Array) => {
       const list = decodeAddresses(bytes);
       if (list !== null) expect(encodeAddresses(list)).toEqual(bytes);
     };
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 64 }), isCanonical));
+    await fc.assert(fc.property(fc.uint8Array({ maxLength: 64 }), isCanonical));
     expect(decodeAddresses(new Uint8Array([5, 0, 0, 0, 65]))).toBeNull();
     expect(decodeAddresses(new Uint8Array([4, 0, 0, 0, 255]))).toBeNull();
     expect(decodeAddresses(new Uint8Array([4, 0, 0, 0, 65]))).toEqual(['A']);

@@ -1,4 +1,3 @@
-import '../../util/polyfill.ts';
 import { peerIdFromString } from '@libp2p/peer-id';
 import { multiaddr } from '@multiformats/multiaddr';
 import { createLru } from '../../util/lru.ts';

@@ -1,4 +1,3 @@
-import '../../util/polyfill.ts';
 import { createHash } from 'node:crypto';
 import { type GossipSubComponents, gossipsub, StrictNoSign } from '@chainsafe/libp2p-gossipsub';
 import { toHex } from '../../util/bytes.ts';

@@ -48,7 +48,7 @@ test('the private methods of gossipsub are the ones that were reviewed', () => {
 
 test("the relay's stores are the ones that were reviewed", () => {
   expect(fingerprint(circuitRelayServer()(components).reservationStore.reserve)).toBe('30999ed85a0b');
-  expect(fingerprint(getClientStore(circuitRelayTransport()(components)).addRelay)).toBe('a0fded87a056');
+  expect(fingerprint(getClientStore(circuitRelayTransport()(components)).addRelay)).toBe('10a9e3d416aa');
 });
 
 test('yamux writes a header together with its payload, so that `muxer.ts` takes no payload for a header', async () => {

@@ -1,5 +1,4 @@
 /** Client side of the genesis protocol: a short guest connection to one peer whose chain is not yet known. */
-import '../../util/polyfill.ts';
 import { noise } from '@chainsafe/libp2p-noise';
 import { type Identify, identify } from '@libp2p/identify';
 import type { Connection, IdentifyResult, Libp2p } from '@libp2p/interface';

@@ -62,7 +62,7 @@ export function createFrameReader({ accepts, onFrame }: FrameHandlers): FrameRea
 
   return {
     read(chunk) {
-      for (let at = 0; at < chunk.length && !isMalformed; ) {
+      for (let at = 0; at < chunk.length && !isMalformed;) {
         const piece = chunk.subarray(at, at + (head?.payloadBytes ?? headLength()) - filled);
         (head === null ? headBytes : payload)?.set(piece, filled);
         filled += piece.length;

@@ -1,4 +1,3 @@
-import '../../util/polyfill.ts';
 import { noise } from '@chainsafe/libp2p-noise';
 import { identify } from '@libp2p/identify';
 import type { Connection, Libp2p } from '@libp2p/interface';

@@ -1,4 +1,3 @@
-import '../../util/polyfill.ts';
 import type { Stream } from '@libp2p/interface';
 import { type LengthPrefixedStream, lpStream } from '@libp2p/utils';
 

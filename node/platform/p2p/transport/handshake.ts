@@ -4,8 +4,8 @@ import {
   createPublicKey,
   diffieHellman,
   generateKeyPairSync,
-  type JsonWebKey,
   type KeyObject,
+  type webcrypto,
 } from 'node:crypto';
 import type { ICryptoInterface } from '@chainsafe/libp2p-noise';
 import { defaultCrypto } from '@chainsafe/libp2p-noise/crypto';
@@ -19,7 +19,7 @@ const JWK = { format: 'jwk' } as const;
 const generateJwkPair = generateKeyPairSync as unknown as (
   type: 'x25519',
   options: { publicKeyEncoding: typeof JWK; privateKeyEncoding: typeof JWK },
-) => { privateKey: JsonWebKey };
+) => { privateKey: webcrypto.JsonWebKey };
 
 /** The imported form of each generated private key, for as long as Noise holds its bytes. */
 const imported = new WeakMap<object, KeyObject>();

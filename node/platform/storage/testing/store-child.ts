@@ -17,7 +17,7 @@ export type StoreChild = {
 };
 
 /**
- * Bundles a child program around the store of this folder, as Node 20 does not run TypeScript.
+ * Bundles a child program around the store of this folder.
  * `body` is the inside of an async function with `store`, `dir` and `print(line)`. Returns the path of the program.
  */
 export async function buildStoreChild(dir: string, body: string): Promise<string> {

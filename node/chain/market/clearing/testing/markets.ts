@@ -1,5 +1,5 @@
 /** Random markets and their accounting, for the tests in this folder. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Rng } from '../../../../platform/util/rng.ts';
 import type { Auction, AuctionTerms } from '../auction.ts';
 import type { BookRow } from '../book.ts';

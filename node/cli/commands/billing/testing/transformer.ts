@@ -1,5 +1,6 @@
 /** A month of one home with a register beside its values: behind a transformer, rounded, and with an outage. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
+import { createRng } from '../../../../platform/util/rng.ts';
 import { isIn, JUNE, kwh, range } from './flat.ts';
 
 export const meters = fc.record({
@@ -32,7 +33,8 @@ const NO_OUTAGE: Outage = { from: 0, hours: 0, isStale: false };
 
 /** The net flow of each hour, in Wh. */
 function listFlows({ home, noise }: Meter): number[] {
-  const draws = fc.sample(fc.noBias(fc.nat(999)), { seed: noise, numRuns: JUNE + 60 });
+  const rng = createRng(BigInt(noise));
+  const draws = range(0, JUNE + 60).map(() => rng.below(1000));
   const share = (i: number) => draws[i]! / 1000;
 
   return range(0, JUNE).map((hour) => {

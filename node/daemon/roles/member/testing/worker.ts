@@ -1,4 +1,4 @@
-/** For tests only: bundles a worker script to JavaScript, because Node 20 workers cannot run TypeScript. */
+/** For tests only: bundles a worker script to JavaScript. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
@@ -18,7 +18,7 @@ export async function bundleWorker(
     bundle: true,
     format: 'esm',
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     logLevel: 'error',
   });
   const remove = () => rmSync(folder, { recursive: true, force: true });

@@ -1,5 +1,5 @@
 /** Communities for the tests of this folder. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Rng } from '../../../../platform/util/rng.ts';
 import type { BaselineMember, BaselineStep } from '../baseline.ts';
 

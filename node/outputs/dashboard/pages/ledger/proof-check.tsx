@@ -43,10 +43,7 @@ async function prepare(asked: Asked): Promise<[Asked, AskedItem]> {
 }
 
 type State =
-  | { at: 'idle' }
-  | { at: 'working' }
-  | { at: 'done'; verdict: ProofVerdict }
-  | { at: 'failed'; why: string };
+  { at: 'idle' } | { at: 'working' } | { at: 'done'; verdict: ProofVerdict } | { at: 'failed'; why: string };
 
 export function ProofCheck({ asked, atOnce = false }: { asked: Asked; atOnce?: boolean }) {
   const [state, setState] = useState<State>({ at: 'idle' });

@@ -1,6 +1,5 @@
 /** Matches neighbourhoods, which the chain only numbers, to map outlines using their members' rounded locations. */
 
-import { groupBy } from '../../../../platform/util/maps.ts';
 import { meanBy } from '../../../../platform/util/statistics.ts';
 import { messages } from '../../messages.ts';
 import { AREAS, type Area } from './turin.ts';
@@ -28,7 +27,7 @@ export function middleOf({ outline }: Area): readonly [number, number] {
 }
 
 export function zonesOf(members: readonly Located[]): Map<number, Zone> {
-  const groups = groupBy(members, ({ neighbourhood }) => neighbourhood);
+  const groups = Map.groupBy(members, ({ neighbourhood }) => neighbourhood);
   const zones = new Map<number, Zone>();
   for (const [zone, homes] of [...groups].sort(([a], [b]) => a - b)) {
     const centre = [

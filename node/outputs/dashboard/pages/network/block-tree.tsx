@@ -3,7 +3,6 @@
 import { Link } from 'wouter';
 import type { LabBranch, LabNetwork, LabNode } from '../../../../daemon/rpc/schema/lab.ts';
 import { listNames } from '../../../../platform/util/list-names.ts';
-import { groupBy } from '../../../../platform/util/maps.ts';
 import { AccountLink, HashLink } from '../../app/parts.tsx';
 import { ledgerHref } from '../../app/urls.ts';
 import { Chart } from '../../charts/chart.tsx';
@@ -47,7 +46,7 @@ const findY = ({ rows, rowHeight }: Grid, height: number): number =>
 /** Such as "6 nodes at height 174, 6 at 172". The nodes of one branch need not have its tip. */
 function describeFollowers(branch: LabBranch, nodes: readonly LabNode[]): string {
   const followers = nodes.filter(({ name }) => branch.nodes.includes(name));
-  const byHeight = [...groupBy(followers, ({ height }) => height ?? 0)].sort(([a], [b]) => b - a);
+  const byHeight = [...Map.groupBy(followers, ({ height }) => height ?? 0)].sort(([a], [b]) => b - a);
   const lower = byHeight.slice(MAX_NAMED_HEIGHTS).flatMap(([, group]) => group);
 
   const parts = byHeight

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { traceSpread } from './edges.ts';
 import { layOutGraph } from './graph-layout.ts';
@@ -79,7 +79,7 @@ describe('the block tree', () => {
     expect(lanes.map(({ tipHeight }) => tipHeight)).toEqual([500, 116, 402]);
   });
 
-  it('draws no line to a parent through another branch, and uses at most five lanes', () => {
+  it('draws no line to a parent through another branch, and uses at most five lanes', async () => {
     const branch = (name, high, parent, forkHeight, race) => ({
       dropped: race,
       race,
@@ -113,7 +113,7 @@ describe('the block tree', () => {
         expect([lane > parent.lane, crossed]).toEqual([true, []]);
       }
     };
-    fc.assert(fc.property(fc.array(race, { maxLength: 6 }), check), { numRuns: 200 });
+    await fc.assert(fc.property(fc.array(race, { maxLength: 6 }), check), { numRuns: 200 });
   });
 
   it.each([
