@@ -10,7 +10,37 @@ import { SECRET, withBroker } from './testing/with-broker.ts';
 const payloadOf = (sequence: number, meterId = 'm1') =>
   writePayload(readingOf(sequence, { meterId, atMs: readingOf(0).atMs }));
 
+/** Sends a CONNECT that a client library would refuse to write, and returns the first answer in hex. */
+function sendLogin(port, flags, ...fields) {
+  const encode = (text) => [0, text.length, ...Buffer.from(text)];
+  const body = [...encode('MQTT'), 4, flags, 0, 60, ...fields.flatMap(encode)];
+  const socket = connectTcp(port, '127.0.0.1');
+  onTestFinished(() => void socket.destroy());
+  socket.write(Uint8Array.of(0x10, body.length, ...body));
+
+  return new Promise((resolve, reject) => {
+    socket.once('data', (data) => resolve(data.toString('hex'))).once('close', () => resolve(''));
+    socket.once('error', reject);
+  });
+}
+
 describe('the embedded broker', () => {
+  it.each(['', 'tele/#'])('admits a meter whose will has the invalid topic "%s"', (topic) =>
+    withBroker(async ({ broker }) => {
+      const login = ['device', topic, 'Offline', 'm1', brokerPassword(SECRET, 'm1')];
+      expect(await sendLogin(broker.port, 0b1100_0110, ...login)).toBe('20020000');
+    }),
+  );
+
+  it('reports a password without a user name, until a login succeeds', () =>
+    withBroker(async ({ broker, join }) => {
+      await sendLogin(broker.port, 0b0100_0010, 'device', brokerPassword(SECRET, 'm1'));
+      expect(broker.refusedLogins()).toMatchObject([{ user: null, cause: 'unknown-user' }]);
+
+      await join('m1');
+      expect(broker.refusedLogins()).toEqual([]);
+    }));
+
   it('acknowledges a reading when it is on disk, not before', async () => {
     const order: string[] = [];
     await withBroker(

@@ -4,6 +4,7 @@ import { MINUTE_MS } from '../../platform/util/time.ts';
 export interface Login {
   /** Null: the client sent no user name. */
   readonly user: string | null;
+  /** Empty: unknown, so any successful login may be this device's. */
   readonly clientId: string;
 }
 
@@ -31,7 +32,8 @@ export class RefusedLogins {
 
   /** Call after a successful login. The client id recognises a device whose user name was corrected. */
   clear({ user, clientId }: Login): void {
-    this.#entries = this.#entries.filter((entry) => entry.user !== user && entry.clientId !== clientId);
+    const ids = [clientId, ''];
+    this.#entries = this.#entries.filter((entry) => entry.user !== user && !ids.includes(entry.clientId));
   }
 
   list(): RefusedLogin[] {
