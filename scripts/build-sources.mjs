@@ -53,8 +53,7 @@ function tryFingerprint() {
 }
 
 /**
- * Runs Node with `argv` now and after each change, in a new process because the build scripts may change too. It polls,
- * because Node 20's recursive watcher is unreliable on Linux.
+ * Runs Node with `argv` now and after each change, in a new process because the build scripts may change too. It polls.
  */
 export async function watchSources(argv) {
   for (let built = null; ; await setTimeout(WATCH_EVERY_MS)) {

@@ -82,13 +82,14 @@ export function responseId(entry: ParsedEntry): string | undefined {
   return entry.idSource ?? JSON.stringify(idOf(entry));
 }
 
+const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+
 const isInexact = (id: RpcId | undefined): boolean => typeof id === 'number' && !Number.isSafeInteger(id);
 
-/** Parses the valid body again, with each number as it was written. */
+/** Parses the valid body again with its numbers quoted. A reviver takes two to four times as long. */
 function readIdSources(text: string): { id: string }[] {
-  const keepSource = (_key: string, value: unknown, context?: { source?: string }): unknown =>
-    typeof value === 'number' ? context!.source : value;
-  return [JSON.parse(text, keepSource)].flat();
+  const quoted = text.replace(STRING_OR_NUMBER, (token) => (token.startsWith('"') ? token : `"${token}"`));
+  return [JSON.parse(quoted)].flat();
 }
 
 function withIdSources(entries: ParsedEntry[], text: string): ParsedEntry[] {
