@@ -5,7 +5,6 @@
 
 import { createHash } from 'node:crypto';
 import { circuitRelayServer, circuitRelayTransport } from '@libp2p/circuit-relay-v2';
-import { yamux } from '@libp2p/yamux';
 import { expect, test } from 'vitest';
 import { createGossipService } from '../gossip/gossip.ts';
 import { createNames } from '../names.ts';
@@ -49,17 +48,6 @@ test('the private methods of gossipsub are the ones that were reviewed', () => {
 test("the relay's stores are the ones that were reviewed", () => {
   expect(fingerprint(circuitRelayServer()(components).reservationStore.reserve)).toBe('30999ed85a0b');
   expect(fingerprint(getClientStore(circuitRelayTransport()(components)).addRelay)).toBe('10a9e3d416aa');
-});
-
-test('yamux writes a header together with its payload, so that `muxer.ts` takes no payload for a header', async () => {
-  const lengths: number[] = [];
-  const send = ({ byteLength }: Uint8Array): boolean => lengths.push(byteLength) > 0;
-  const connection = Object.assign(new EventTarget(), { log, send });
-  const stream = await yamux({ enableKeepAlive: false })().createStreamMuxer(connection).createStream();
-
-  stream.send(new Uint8Array(12));
-
-  expect(lengths).toEqual([12, 12 + 12]);
 });
 
 test('a stream of an unexpected shape is logged as an error, and one that was reset is not', async () => {

@@ -9,13 +9,6 @@ export type Muxer = ReturnType<ReturnType<ReturnType<typeof yamux>>['createStrea
 /** From this size on, frames are written at once, so that their stream meets the socket's back-pressure. */
 const MAX_JOINED_BYTES = 16_384;
 
-/** A yamux header has three 32-bit words: version, type and flags; stream id; length. */
-const HEADER = { bytes: 12, streamIdAt: 4, lengthAt: 8 } as const;
-/** The first word of a window update that neither opens nor closes its stream. */
-const PLAIN_WINDOW_UPDATE = 0x00_01_0000;
-/** Half of a stream's initial window, so the sender always has the other half available. */
-const UPDATE_THRESHOLD_BYTES = 128 * 1024;
-
 const pendingFlushes = new Set<() => void>();
 
 /** Writes the frames that would otherwise wait for the end of the current task. */
@@ -52,34 +45,10 @@ function joinFrames(connection: MessageStream): (frame: OutgoingData, isUrgent: 
   };
 }
 
-/** The window bytes that each stream has not granted yet. */
-const withheldBytes = new WeakMap<object, number>();
-
-/**
- * Withholds a window update (null), or adds the withheld ones to it. The library sends one after every frame, which
- * doubles the packets when messages are small.
- */
-function batchWindowUpdate({ streams }: Muxer, frame: OutgoingData): OutgoingData | null {
-  if (frame.byteLength !== HEADER.bytes) return frame;
-
-  const header = Buffer.concat(listPieces(frame));
-  if (header.readUInt32BE() !== PLAIN_WINDOW_UPDATE) return frame;
-
-  const id = header.readUInt32BE(HEADER.streamIdAt);
-  const stream = streams.find(({ streamId }) => streamId === id);
-  if (stream === undefined) return null;
-
-  const total = header.readUInt32BE(HEADER.lengthAt) + (withheldBytes.get(stream) ?? 0);
-  const isWithheld = total < UPDATE_THRESHOLD_BYTES;
-  withheldBytes.set(stream, isWithheld ? total : 0);
-  header.writeUInt32BE(total, HEADER.lengthAt);
-  return isWithheld ? null : header;
-}
-
 /** The bytes that each muxer has written, whether or not they have left the machine. */
 export const sentByMuxer = new WeakMap<Muxer, { sentBytes: number }>();
 
-/** Creates a yamux that joins writes and batches window updates. It works with any other yamux. */
+/** Creates a yamux that joins writes. It works with any other yamux. */
 export function createMuxerFactory(): StreamMuxerFactory {
   // `watchLiveness` sends the pings, and spares busy connections most of them.
   const factory = yamux({ enableKeepAlive: false })();
@@ -90,9 +59,8 @@ export function createMuxerFactory(): StreamMuxerFactory {
       const join = joinFrames(connection);
       const counter = { sentBytes: 0 };
       const write = (frame: OutgoingData): boolean => {
-        const due = batchWindowUpdate(muxer, frame);
-        counter.sentBytes += due?.byteLength ?? 0;
-        return due === null || join(due, muxer.status !== 'open');
+        counter.sentBytes += frame.byteLength;
+        return join(frame, muxer.status !== 'open');
       };
 
       const muxer: Muxer = factory.createStreamMuxer(new StreamLayer(connection, write));
