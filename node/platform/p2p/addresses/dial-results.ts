@@ -89,7 +89,7 @@ export function classifyDialError(cause: unknown): DialResult {
   };
   // libp2p renames the errors of a handshake and keeps only their messages.
   if (/Timeout|Abort|Deadline/.test(name) || /due to timeout/.test(message)) return 'timed-out';
-  if (/does not match expected remote identity/.test(message)) return 'wrong-peer-id';
+  if (/does not match expected remote peer id/.test(message)) return 'wrong-peer-id';
   if (/DialDenied|ConnectionIntercepted/.test(name)) return 'blocked';
 
   // Errors of the operating system have a code; all others occur after the remote end has responded.
