@@ -14,6 +14,9 @@ async function connect(server: TestOptions, client: TestOptions = {}): Promise<[
   const b = await cluster.node(server);
   const a = await cluster.node({ ...client, seeds: [b.address()] });
   await until('linked', () => a.upPeers().length === 1 && b.upPeers().length === 1);
+
+  // Until a peer has identified itself, requests to it do not use a channel.
+  await until('identified', () => [a, b].every(({ network }) => Boolean(network.peers()[0]?.agent)));
   return [a, b];
 }
 
