@@ -79,6 +79,15 @@ describe.skipIf(executable === null)("the dashboard's forms", { timeout: 300_000
     expect(state).toBe(wanted);
   }
 
+  /** Miners renew a block's contents once a second, so two quick blocks may both lack a new decree. */
+  async function includeDecrees() {
+    const isWaiting = async () => (await call('tx_getPending')).items.some(({ kind }) => kind === 'decree');
+
+    await net.advance({ blocks: 2 });
+    for (let blocks = 0; blocks < 5 && (await isWaiting()); blocks++) await net.advance({ blocks: 1 });
+    expect(await isWaiting()).toBe(false);
+  }
+
   const INPUTS = [
     ['mouse', (target: Locator) => target.click({ force: true }), 100],
     ['keyboard', press, 200],
@@ -211,7 +220,7 @@ describe.skipIf(executable === null)("the dashboard's forms", { timeout: 300_000
       .and(page.getByRole('status'))
       .waitFor();
 
-    await net.advance({ blocks: 2 });
+    await includeDecrees();
     const { pending } = await call('regulator_listActions');
     expect(pending).toMatchObject([{ kind: 'expulsion', member: 'p-0002' }]);
     await sanctions().getByText(`It takes effect in step ${pending[0].fromStep}.`).waitFor();
@@ -220,7 +229,7 @@ describe.skipIf(executable === null)("the dashboard's forms", { timeout: 300_000
     await sanctions().getByText('This cancels the expulsion of n03').waitFor();
     await use(button('Lift sanctions'));
     await sanctions().getByText('Signed: Lift the sanctions on n03').waitFor();
-    await net.advance({ blocks: 2 });
+    await includeDecrees();
     expect((await call('regulator_listActions')).pending).toEqual([]);
   });
 
@@ -230,7 +239,7 @@ describe.skipIf(executable === null)("the dashboard's forms", { timeout: 300_000
     await hold('Enter', 3);
     await sanctions().getByText('Signed: Suspend n01').waitFor();
 
-    await net.advance({ blocks: 2 });
+    await includeDecrees();
     const { items } = await call('regulator_listActions', { kind: 'suspend' });
     expect(items).toHaveLength(1);
     await sanctions()
@@ -254,12 +263,12 @@ describe.skipIf(executable === null)("the dashboard's forms", { timeout: 300_000
     await call('regulator_propose', {
       action: { kind: 'lift', member: (await listSuspensions())[0].member },
     });
-    await net.advance({ blocks: 2 });
+    await includeDecrees();
     await sanctions().getByText(preview).waitFor({ state: 'detached' });
 
     await button('Suspend').click();
     await sanctions().getByText('This repeated a request whose answer was lost').waitFor();
-    await net.advance({ blocks: 2 });
+    await includeDecrees();
     expect(await listSuspensions()).toHaveLength(before + 1);
   });
 
@@ -294,7 +303,7 @@ describe.skipIf(executable === null)("the dashboard's forms", { timeout: 300_000
 
       await button('Suspend').click();
       await sanctions().getByRole('status').waitFor();
-      await net.advance({ blocks: 2 });
+      await includeDecrees();
       const { items } = await call('regulator_listActions', { kind: 'suspend', member });
       expect(items.map(({ untilStep }) => untilStep)).toEqual([nextStep + 20]);
     },
@@ -316,10 +325,10 @@ describe.skipIf(executable === null)("the dashboard's forms", { timeout: 300_000
     await button(/^Suspend n02/).click();
     await sanctions().getByText('Signed: Suspend n02').waitFor();
 
-    await net.advance({ blocks: 2 });
+    await includeDecrees();
     await page.getByText(`through step ${nextStep + 19}, but replaced in step`).waitFor();
     await call('regulator_propose', { action: { kind: 'lift', member: 'p-0001' } });
-    await net.advance({ blocks: 2 });
+    await includeDecrees();
   });
 
   it('shows the failure of a policy although another objective was chosen meanwhile', async () => {
@@ -397,7 +406,7 @@ describe.skipIf(executable === null)("the dashboard's forms", { timeout: 300_000
     await page.getByText('leaves out all announced levies').waitFor();
     await button('Sign and propose').dblclick({ delay: 200 });
     await page.getByText('Signed: Change the objective to "Chaos"').waitFor();
-    await net.advance({ blocks: 2 });
+    await includeDecrees();
     await page.getByRole('region', { name: 'Audit log' }).getByText('objective: Chaos').waitFor();
     expect((await call('regulator_getPolicy')).pending).toHaveLength(1);
   });
