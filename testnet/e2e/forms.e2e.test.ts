@@ -1,6 +1,7 @@
 /** What the dashboard's forms sign, by mouse and by keyboard. The homes place no orders, so every order is a test's. */
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { isDecree } from '../../node/chain/protocol/kinds.ts';
 import { startTestnet, type Testnet } from '../kit/index.ts';
 import { findBrowser, launchBrowser, openPage, seriousFindings, tabTo } from '../testing/browser.ts';
 import { build } from '../testing/daemon.ts';
@@ -81,7 +82,7 @@ describe.skipIf(executable === null)("the dashboard's forms", { timeout: 300_000
 
   /** Miners renew a block's contents once a second, so two quick blocks may both lack a new decree. */
   async function includeDecrees() {
-    const isWaiting = async () => (await call('tx_getPending')).items.some(({ kind }) => kind === 'decree');
+    const isWaiting = async () => (await call('tx_getPending')).items.some(({ kind }) => isDecree(kind));
 
     await net.advance({ blocks: 2 });
     for (let blocks = 0; blocks < 5 && (await isWaiting()); blocks++) await net.advance({ blocks: 1 });
