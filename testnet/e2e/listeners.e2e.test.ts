@@ -193,8 +193,10 @@ describe.skipIf(process.platform !== 'linux')('a node (skipped without /proc)', 
     }
 
     expect(await talk()).toBe('whole');
+
+    // Only packets that await an answer are sure to arrive apart: the choice of Noise, its start, and each stream.
     const most = packets;
-    expect(most).toBeGreaterThan(5);
+    expect(most).toBeGreaterThanOrEqual(5);
 
     for (let count = 1; count <= most; count++) {
       for (const ending of ENDINGS) {
