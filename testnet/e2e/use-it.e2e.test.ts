@@ -61,6 +61,10 @@ it('bills an order, stops finality, forks and heals, in sight of the printed das
 
   expect(await type('testnet heal')).toMatch(/^Lost: .* dropped \d+ blocks? /m);
   await type('testnet down');
-  expect(await type('testnet history')).toMatch(/killed.*stalled.*partition.*heal.*dropped (\d+ )?block/s);
+
+  // A survivor's first block after the kill can still make an old one final, so the stall may begin only in the split.
+  const history = await type('testnet history');
+  expect(history).toMatch(/killed.*partition.*heal.*dropped (\d+ )?block/s);
+  expect(history).toMatch(/killed.*stalled.*heal/s);
   expect(lines).toEqual([]);
 });
