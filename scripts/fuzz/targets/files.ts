@@ -140,6 +140,7 @@ async function openGenesis(): Promise<OpenTarget> {
     seeds: bytesOfTexts([
       text,
       textFor(genesisV6(small)),
+      textFor({ ...small, miners: [] }),
       JSON.stringify(JSON.parse(text)),
       text.replace(/(00)"\s*}\s*$/, '"}'),
       ...without,
