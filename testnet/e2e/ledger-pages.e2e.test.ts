@@ -187,7 +187,9 @@ describe.skipIf(executable === null)('the Ledger in a browser', { timeout: 300_0
     await poll(() => isOnScreen(statement.locator('tbody tr').first())).toBe(true);
     const steps = await statement.locator('td:first-child').allInnerTexts();
     expect(new Set(steps)).toEqual(new Set([String(trade.step)]));
-    await statement.locator(`a[title="${trade.id}"]`).click();
+
+    // A party that mined the block also has a line for its share of the fee.
+    await statement.locator(`a[title="${trade.id}"]`).first().click();
     await expectOpened(`Trade ${trade.id.slice(0, 8)}`);
 
     // Settled steps get no more lines, so their rows stay the same.
