@@ -37,6 +37,7 @@ const MAX_TAGS = 64;
 
 interface Entry {
   readonly id: string;
+  readonly key: number;
   readonly message: RPC.Message;
   readonly acceptedMs: number;
   /** Peers that have sent or offered the message to this node, or got it from this node. */
@@ -50,16 +51,16 @@ interface Forwarding {
   readonly maxBatchBytes: number;
   readonly extraOfferPeers: number;
   readonly heartbeatMs: number;
-  /** Messages whose id may still be offered, oldest first. */
-  readonly entries: Map<string, Entry>;
+  /** Messages whose id may still be offered, by key, oldest first. */
+  readonly entries: Map<number, Entry>;
   /** Those of them that have not been forwarded yet. */
   readonly batch: Entry[];
   /** Those of them that arrived since the last round of offers. */
   readonly fresh: Entry[];
   /** The messages that each peer has yet to be offered. The peer that has waited longest comes first. */
   readonly owed: Map<string, Entry[]>;
-  /** The ids of the latest urgent messages. */
-  readonly urgentIds: Set<string>;
+  /** The keys of the latest urgent messages. */
+  readonly urgentKeys: Set<number>;
   /** How many more urgent messages each peer is sent because it had to fetch one. */
   readonly pushes: Map<string, number>;
   lastRoundMs: number;
@@ -71,6 +72,12 @@ interface Forwarding {
 }
 
 const toTag = (peerId: string): string => peerId.slice(-TAG_CHARS);
+
+/**
+ * Reads the first 48 bits of a message's id as its key. V8 interns every string that a map is asked for, so with text
+ * keys a flood of invented ids would fill the old generation.
+ */
+const toKey = (id: Uint8Array): number => id.subarray(0, 6).reduce((key, byte) => key * 256 + byte, 0);
 
 function encodeRecipients({ holders, recipients }: Entry): RPC.Message {
   const tags = [...new Set([...Array.from(holders, toTag), ...recipients])].slice(0, MAX_TAGS);
@@ -123,9 +130,9 @@ function forwardBatch(state: Forwarding): void {
   forward(state.router, state.batch.splice(0));
 }
 
-function forwardUrgent({ router, urgentIds, pushes }: Forwarding, entry: Entry): void {
-  urgentIds.add(entry.id);
-  if (urgentIds.size > MAX_URGENT_IDS) urgentIds.delete(urgentIds.values().next().value!);
+function forwardUrgent({ router, urgentKeys, pushes }: Forwarding, entry: Entry): void {
+  urgentKeys.add(entry.key);
+  if (urgentKeys.size > MAX_URGENT_IDS) urgentKeys.delete(urgentKeys.values().next().value!);
 
   // A peer that has left must not be listed as a recipient.
   const pushed = [...pushes.keys()].filter(
@@ -197,7 +204,7 @@ function offerIds(state: Forwarding, overdueMs = OVERDUE_MS): void {
     }
   }
 
-  for (const { id, acceptedMs } of entries.values()) if (acceptedMs < oldestOwedMs) entries.delete(id);
+  for (const { key, acceptedMs } of entries.values()) if (acceptedMs < oldestOwedMs) entries.delete(key);
 }
 
 /** Keeps the rounds going for as long as an id may have to be offered. */
@@ -214,8 +221,9 @@ function track(state: Forwarding, id: string, message: RPC.Message, holders: Ite
   if (state.entries.size >= MAX_OFFERED) offerIds(state, 0);
 
   const acceptedMs = performance.now();
-  const entry: Entry = { id, message, acceptedMs, holders: new Set(holders), recipients: new Set() };
-  state.entries.set(id, entry);
+  const key = toKey(fromHex(id)!);
+  const entry: Entry = { id, key, message, acceptedMs, holders: new Set(holders), recipients: new Set() };
+  state.entries.set(key, entry);
   state.fresh.push(entry);
   scheduleRound(state);
   return entry;
@@ -233,9 +241,9 @@ function addToBatch(state: Forwarding, entry: Entry): void {
  * Marks a peer that had to fetch an urgent message, so that it is sent the next ones at once. It has a broken link, was
  * falsely listed, or is in nobody's mesh.
  */
-function noteFetches({ urgentIds, pushes }: Forwarding, from: string, { control }: RPC): void {
+function noteFetches({ urgentKeys, pushes }: Forwarding, from: string, { control }: RPC): void {
   for (const { messageIDs } of control?.iwant ?? []) {
-    const isUrgent = messageIDs.slice(0, MAX_OFFERED).some((id) => urgentIds.has(toHex(id)));
+    const isUrgent = messageIDs.slice(0, MAX_OFFERED).some((id) => urgentKeys.has(toKey(id)));
     if (isUrgent) pushes.set(from, PUSHES_AFTER_FETCH);
   }
 }
@@ -249,14 +257,14 @@ function noteFrame({ entries, lists }: Forwarding, from: string, { messages, con
     const next = messages[i + 1];
     if (next?.topic === RECIPIENTS_TOPIC) lists.set(message, next.data);
 
-    const known = entries.get(toHex(hashMessage({ topic, data })));
+    const known = entries.get(toKey(hashMessage({ topic, data })));
     if (known === undefined) continue;
     known.holders.add(from);
     addRecipients(known, lists.get(message));
   }
 
   for (const { messageIDs } of control?.ihave ?? []) {
-    for (const id of messageIDs.slice(0, MAX_OFFERED)) entries.get(toHex(id))?.holders.add(from);
+    for (const id of messageIDs.slice(0, MAX_OFFERED)) entries.get(toKey(id))?.holders.add(from);
   }
 }
 
@@ -284,7 +292,7 @@ export function takeOverForwarding(
     batch: [],
     fresh: [],
     owed: new Map(),
-    urgentIds: new Set(),
+    urgentKeys: new Set(),
     pushes: new Map(),
     lastRoundMs: Number.NEGATIVE_INFINITY,
     lists: new WeakMap(),
