@@ -1,4 +1,5 @@
 import { connect as connectTcp } from 'node:net';
+import mqtt from 'mqtt';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { until } from '../../platform/util/testing/until.ts';
 import { startBroker } from './broker.ts';
@@ -37,6 +38,17 @@ describe('the embedded broker', () => {
       await sendLogin(broker.port, 0b0100_0010, 'device', brokerPassword(SECRET, 'm1'));
       expect(broker.refusedLogins()).toMatchObject([{ user: null, cause: 'unknown-user' }]);
 
+      await join('m1');
+      expect(broker.refusedLogins()).toEqual([]);
+    }));
+
+  it("reports a refused meter without a client id until its own login, not another meter's", () =>
+    withBroker(async ({ broker, join }) => {
+      const options = { protocolVersion: 5, clientId: '', username: 'm1', reconnectPeriod: 0 };
+      await expect(mqtt.connectAsync(broker.url, options, false)).rejects.toThrow();
+
+      await join('m2');
+      expect(broker.refusedLogins()).toMatchObject([{ user: 'm1', clientId: '', cause: 'mqtt-5' }]);
       await join('m1');
       expect(broker.refusedLogins()).toEqual([]);
     }));

@@ -4,8 +4,8 @@ import { MINUTE_MS } from '../../platform/util/time.ts';
 export interface Login {
   /** Null: the client sent no user name. */
   readonly user: string | null;
-  /** Empty: unknown, so any successful login may be this device's. */
-  readonly clientId: string;
+  /** Null: unknown, so any successful login may be this device's. */
+  readonly clientId: string | null;
 }
 
 export interface RefusedLogin extends Login {
@@ -32,7 +32,7 @@ export class RefusedLogins {
 
   /** Call after a successful login. The client id recognises a device whose user name was corrected. */
   clear({ user, clientId }: Login): void {
-    const ids = [clientId, ''];
+    const ids = [clientId, null];
     this.#entries = this.#entries.filter((entry) => entry.user !== user && !ids.includes(entry.clientId));
   }
 
