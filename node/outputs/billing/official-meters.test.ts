@@ -56,48 +56,55 @@ it('reads zeros and varying energy beside a register that stands still', () => {
   expect(readBesideStill(headings, (hour) => hour % 2)).toEqual([0, 24_000]);
 });
 
-it("replaces a record's values wherever a file has rows, even empty ones at its end", () => {
+/** Returns the values of six hours after a file of the second to the fifth is laid over the booked ones. */
+function settle(headings, cells, booked, isReplacing = true) {
   const file = join(folder, 'short.csv');
-  const rows = [1, 2, '', ''].map((kwh, hour) => `2026-06-01T0${hour + 1}:00Z,${kwh}`);
-  writeFileSync(file, ['Start,Import (kWh)', ...rows].join('\n'));
-  const { meters } = new ProfileReader({ isBilled: true, timeZone: 'UTC' }).meters({ file });
-  const { byMember } = assignMeters(meters, new Map(), {
-    member: 'p-0001',
-    heldDuring: () => undefined,
-    connections: new Map(),
-  });
-
-  const steps = Array.from({ length: 6 }, (_, step) => ({ step, readings: [{ member: 1 }] }));
-  const period = { calendarStartMs: Date.UTC(2026, 5, 1), stepMs: 3_600_000 };
-  const booked = { import: Array(6).fill(7), export: Array(6).fill(9) };
-  const settle = (isReplacing) =>
-    officialData(
-      { period, fromStep: 0, untilStep: 6, recorded: { steps } },
-      { meters: byMember, isReplacing },
-      { members: new Map([[1, booked]]), prices: [] },
-    ).members.get(1);
-
-  expect(settle(false)).toEqual({ ...booked, import: [7, 1000, 2000, 7, 7, 7] });
-  expect(settle(true)).toEqual({ ...booked, import: [7, 1000, 2000, null, null, 7] });
-});
-
-it.each([
-  ['Import (kWh),Export (kWh)', ['import', 'export']],
-  ['Einspeisung (kWh),Verbrauch (kWh)', ['import', 'export']],
-  ['Import (kWh),Export price', ['import']],
-  ['Einspeisung (kWh),Verbrauchsart', ['export'], 'Haushalt'],
-  ['Flat 1 import (kWh),Flat 2 export (kWh)', ['import']],
-])('with %s, of which the second has no values, has rows for %j', (headings, directions, cell = '') => {
-  const file = join(folder, 'empty.csv');
-  const rows = [1, 3, 2, 1].map((kwh, hour) => `2026-06-01T0${hour}:00Z,${kwh},${cell}`);
+  const rows = cells.map((cell, hour) => `2026-06-01T0${hour + 1}:00Z,${cell}`);
   writeFileSync(file, [`Start,${headings}`, ...rows].join('\n'));
   const { meters } = new ProfileReader({ isBilled: true, timeZone: 'UTC' }).meters({ file });
   const choice = { member: 'p-0001', heldDuring: () => undefined, connections: new Map() };
 
-  const day = [{ startMs: Date.UTC(2026, 5, 1), endMs: Date.UTC(2026, 5, 1, 4) }];
-  expect(assignMeters(meters, new Map(), choice).byMember.get('p-0001').rows).toEqual(
-    Object.fromEntries(directions.map((direction) => [direction, day])),
-  );
+  const steps = Array.from({ length: 6 }, (_, step) => ({ step, readings: [{ member: 1 }] }));
+  const period = { calendarStartMs: Date.UTC(2026, 5, 1), stepMs: 3_600_000 };
+  return officialData(
+    { period, fromStep: 0, untilStep: 6, recorded: { steps } },
+    { meters: assignMeters(meters, new Map(), choice).byMember, isReplacing },
+    { members: new Map([[1, booked]]), prices: [] },
+  ).members.get(1);
+}
+
+it("replaces a record's values wherever a file has rows, even empty ones at its end", () => {
+  const booked = { import: Array(6).fill(7), export: Array(6).fill(9) };
+  const given = ['Import (kWh)', [1, 2, '', ''], booked];
+
+  expect(settle(...given, false)).toEqual({ ...booked, import: [7, 1000, 2000, 7, 7, 7] });
+  expect(settle(...given)).toEqual({ ...booked, import: [7, 1000, 2000, null, null, 7] });
+});
+
+it.each([
+  ['Import (kWh),Export (kWh)', 'export', null],
+  ['Einspeisung (kWh),Verbrauch (kWh)', 'import', null],
+  ['Import (kWh),Export price', 'export', 0],
+  ['Einspeisung (kWh),Verbrauchsart', 'import', 0, 'Haushalt'],
+  ['Flat 1 import (kWh),Flat 2 export (kWh)', 'export', 0],
+])(
+  'with %s, of which the second has no values, turns booked zeros of %s into %s',
+  (headings, direction, wh, cell = '') => {
+    const cells = [1, 3, 2, 1].map((kwh) => `${kwh},${cell}`);
+    const values = settle(headings, cells, { [direction]: [9, 0, 0, 0, 0, 9] });
+    expect(values[direction]).toEqual([9, wh, wh, wh, wh, 9]);
+  },
+);
+
+it("keeps what a member's other meter fed in, beside a file whose export column is empty", () => {
+  const plant = { export: [0, 0, 700, 800, 0, 0], supplied: [0, 0, 300, 400, 0, 0] };
+
+  expect(
+    settle('Import (kWh),Export (kWh)', ['1,', '3,', '2,', '1,'], { import: Array(6).fill(7), ...plant }),
+  ).toEqual({
+    import: [7, 1000, 3000, 2000, 1000, 7],
+    ...plant,
+  });
 });
 
 it('judges a file only for the days on which the member is billed for its meter', () => {
