@@ -2,8 +2,6 @@
 import { isFeed } from './directions.ts';
 import { isRemainder } from './doubts.ts';
 import type { Column, FilePart, ProfileFile } from './file.ts';
-import { isSameOwner, meterNamedIn, roleNamedIn } from './headings.ts';
-import { IS_EMPTY } from './row-groups.ts';
 import { joinPeriods, type Origin, type Period } from './series.ts';
 
 /** A register measures from its first row to its last. */
@@ -15,18 +13,6 @@ function listRows({ timeline: { startMs, endMs, stampMs } }: Column, isRegister:
 /** A direction is guessed unless a heading, a layout or an option gives it. */
 function hasGuessedDirection(file: ProfileFile, { index, role, isInferred }: Column): boolean {
   return isInferred ? file.columns[index]!.role === 'unnamed' : role === 'unnamed' || role === 'other';
-}
-
-/** An empty column leaves only its heading. */
-function hasEmptyOpposite({ headings, columns, ignored }: ProfileFile, column: Column): boolean {
-  const opposite = isFeed(column) ? ['import', 'consumption'] : ['export'];
-  return headings.some(
-    (heading) =>
-      opposite.includes(roleNamedIn(heading)) &&
-      isSameOwner({ owner: meterNamedIn(heading) }, columns[column.index]!) &&
-      !ignored.some(({ name, reason }) => name === heading && reason !== IS_EMPTY) &&
-      !columns.some((own) => own.heading === heading && own.meter === column.meter),
-  );
 }
 
 export function describeOrigin(part: FilePart, summands: readonly { cumulative: boolean }[]): Origin {
@@ -46,7 +32,6 @@ export function describeOrigin(part: FilePart, summands: readonly { cumulative: 
       (options.importColumn ?? options.loadColumn ?? options.direction) !== undefined,
     isRemainder: !isChosenFeed && columns.every((column) => isRemainder(file, column)),
     rows: joinPeriods(columns.flatMap((column, i) => listRows(column, summands[i]!.cumulative))),
-    hasEmptyOpposite: hasEmptyOpposite(file, first),
     isDirectionGuessed: columns.some((column) => hasGuessedDirection(file, column)),
     layoutWithoutUnit: lacksUnit ? file.layoutName : undefined,
   };

@@ -10,8 +10,6 @@ import { constantWord, findKeyColumns, holdsIds, sampleOf } from './row-keys.ts'
 import { findSuccessiveIds } from './successive-ids.ts';
 import { areUnits, namesUnit } from './units.ts';
 
-export const IS_EMPTY = 'it is empty';
-
 export interface RowGroup {
   /** Each is '' if the table has no such column. */
   readonly meter: string;
@@ -96,7 +94,7 @@ export function groupRows(table: Table, times: readonly number[], knownIds: read
     if (column === keys.meter) return 'it names the meter';
     if (column === keys.register || column === keys.label) return 'it labels the rows';
     if (units.includes(column)) return 'it gives the unit';
-    return sampleOf(table, column).length === 0 ? IS_EMPTY : 'it holds no readings';
+    return sampleOf(table, column).length === 0 ? 'it is empty' : 'it holds no readings';
   };
   const describeValues = (index: number): ValueColumn => ({
     index,

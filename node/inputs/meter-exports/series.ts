@@ -56,8 +56,6 @@ export interface Origin {
   readonly isRemainder: boolean;
   /** The times for which the file has rows, even empty ones. */
   readonly rows: readonly Period[];
-  /** Whether those rows have a column for the meter's other direction that is empty throughout. */
-  readonly hasEmptyOpposite: boolean;
   readonly isDirectionGuessed: boolean;
   /** The name of the file's layout, if the values are only assumed to be in kWh. */
   readonly layoutWithoutUnit: string | undefined;

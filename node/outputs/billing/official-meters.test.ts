@@ -81,21 +81,6 @@ it("replaces a record's values wherever a file has rows, even empty ones at its 
   expect(settle(...given)).toEqual({ ...booked, import: [7, 1000, 2000, null, null, 7] });
 });
 
-it.each([
-  ['Import (kWh),Export (kWh)', 'export', null],
-  ['Einspeisung (kWh),Verbrauch (kWh)', 'import', null],
-  ['Import (kWh),Export price', 'export', 0],
-  ['Einspeisung (kWh),Verbrauchsart', 'import', 0, 'Haushalt'],
-  ['Flat 1 import (kWh),Flat 2 export (kWh)', 'export', 0],
-])(
-  'with %s, of which the second has no values, turns booked zeros of %s into %s',
-  (headings, direction, wh, cell = '') => {
-    const cells = [1, 3, 2, 1].map((kwh) => `${kwh},${cell}`);
-    const values = settle(headings, cells, { [direction]: [9, 0, 0, 0, 0, 9] });
-    expect(values[direction]).toEqual([9, wh, wh, wh, wh, 9]);
-  },
-);
-
 it("keeps what a member's other meter fed in, beside a file whose export column is empty", () => {
   const plant = { export: [0, 0, 700, 800, 0, 0], supplied: [0, 0, 300, 400, 0, 0] };
 

@@ -101,16 +101,12 @@ function overlay(count: number, earlier: OfficialValues, later: OfficialValues):
 }
 
 /** Takes back the booked values of the steps for which the files have rows. An earlier release may have misread them. */
-function withoutRows(month: ChainMonth, booked: OfficialValues, given: Official): OfficialValues {
+function withoutRows(month: ChainMonth, booked: OfficialValues, { rows = {} }: Official): OfficialValues {
   const kept = { ...booked };
   const stepAt = (i: number) => ({ startMs: startOfStep(month, i), endMs: startOfStep(month, i + 1) });
 
   for (const direction of DIRECTIONS) {
-    // An empty column can only have been misread as zeros, so energy that is booked there is another meter's.
-    const falseZeros = joinPeriods(given.emptyColumns?.[direction] ?? []).filter(
-      (period) => !booked[direction]?.some((wh, i) => wh && contains(period, stepAt(i))),
-    );
-    const periods = joinPeriods([...(given.rows?.[direction] ?? []), ...falseZeros]);
+    const periods = joinPeriods(rows[direction] ?? []);
     const hasRows = (i: number) => periods.some((period) => contains(period, stepAt(i)));
 
     for (const key of [direction, ALLOCATED[direction]]) {
