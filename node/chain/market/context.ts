@@ -170,7 +170,7 @@ type Extra = 'feeNanoEur' | 'sellerBonusNanoEur' | 'buyerBonusNanoEur' | 'penalt
 export function addTrade(context: BlockContext, trade: NewTrade): void {
   const sequence = context.state.stepScalars(trade.step).trades;
   context.state.setStepScalars(trade.step, { trades: sequence + 1 });
-  // Field by field: a spread that adds fields takes a hundred times as long (V8 of Node 20), and a block has many trades.
+  // Field by field: a spread that adds fields takes about three times as long, and a block has many trades.
   context.receipts.trades.push({
     step: trade.step,
     sequence,

@@ -89,7 +89,7 @@ function drawPv(
   trace: HourTrace,
 ): void {
   const tickMs = (tick: number) => trace.index * HOUR_MS + tick * TICK_MS + TICK_MS / 2;
-  // One object for all ticks: on Node 20 a spread costs more than the solar model.
+  // All ticks share one object, because this loop runs for every home and hour.
   const system = { utcMs: 0, pvWp, temperatureCentiC, ...location };
 
   if (model?.typical) {

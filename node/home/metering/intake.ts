@@ -54,7 +54,7 @@ function put(
 ): Promise<MessageOutcome> {
   const { meterId, sequence, atMs, importWh, exportWh, powerW, pvW } = reading;
   const { receivedMs, attested, as } = arrival;
-  // Listed, because adding fields to a spread takes microseconds on Node 20.
+  // Listed, because adding fields to a spread takes about three times as long.
   const stored: StoredReading = {
     meterId,
     sequence,

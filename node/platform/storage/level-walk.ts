@@ -40,9 +40,7 @@ export async function writeBatch(db: Db, ops: readonly StoreOp[], options: { syn
   // A single-process testnet's clock would wait for each flush, which only a power cut makes necessary.
   const sync = options.sync && !chainClock.jumps();
 
-  // `level` spreads the options into each operation. On Node 20 that is three times as fast without a prototype.
-  const write = () => db.batch(ops as StoreOp[], Object.assign(Object.create(null), { sync }));
-  await followLog(db, write, ops.length > 0);
+  await followLog(db, () => db.batch(ops as StoreOp[], { sync }), ops.length > 0);
 
   // On macOS, LevelDB's fsync stops at the drive's cache. Node's uses F_FULLFSYNC, which flushes that whole cache.
   // A paced testnet does without, because its nodes would flush one drive thousands of times a minute.
