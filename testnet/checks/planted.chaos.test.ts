@@ -30,7 +30,7 @@ beforeAll(() => {
   symlinkSync(join(ROOT, 'node_modules'), join(copy, 'node_modules'), 'junction');
 
   for (const [path, from, to] of EDITS) {
-    writeFileSync(join(copy, path), readFileSync(join(ROOT, path), 'utf8').replace(from, to));
+    writeFileSync(join(copy, path), readFileSync(join(copy, path), 'utf8').replace(from, to));
   }
   execFileSync(process.execPath, ['scripts/build.mjs'], { cwd: copy });
 }, LIMIT_MS);
