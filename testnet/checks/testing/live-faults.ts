@@ -254,8 +254,8 @@ export const LIVE_FAULTS: LiveFault[] = [
   { plant: 'no-finality', scenario: '', fails: ['final before the first fault'] },
   {
     plant: 'none',
-    scenario: `await net.node('n03').call('node_shutdown');
-      await net.partition([['n01']]);
+    scenario: `await net.partition([['n01']]);
+      await net.node('n03').call('node_shutdown');
       await net.advance({ blocks: 8 });
       throw new Error('planted');`,
     fails: ['no node dies', 'every node answers', 'share one tip', 'ran to its end'],
