@@ -63,6 +63,8 @@ interface Content {
   readonly rows: ReturnType<typeof groupRows>;
   /** Collects what the user should know about the reading. */
   readonly notices: Set<string>;
+  /** Collects `ProfileFile.voided`. */
+  readonly voided: Set<string>;
 }
 
 /** Throws TableError. */
@@ -89,7 +91,8 @@ function readValues(whole: Table, part: Table, column: ValueColumn, timeline: Ti
   const { merged, notices: ofMerged } = takeMergedReadings(part.rows, column.index, timeline, values);
   const isSigned = values.some((value) => value < 0);
   const notices = [...quality.notices, ...ofMerged];
-  return { values, emptyCells, merged, estimated: joinPeriods(estimated), isSigned, notices };
+  const hasVoided = quality.missing.size > 0;
+  return { values, emptyCells, merged, estimated: joinPeriods(estimated), isSigned, hasVoided, notices };
 }
 
 /** The table with a column's cells emptied where they are no numbers. */
@@ -104,7 +107,15 @@ function tryValues(whole: Table, part: Table, column: ValueColumn, timeline: Tim
   const readLegible = () =>
     readValues(withoutTexts(whole, column.index), withoutTexts(part, column.index), column, timeline, mark);
   const legible = namesRegister(whole.names[column.index]!) ? attempt(() => readLegible().values) : undefined;
-  return { values: read, legible, emptyCells: [], estimated: [], isSigned: false, notices: [] };
+  return {
+    values: read,
+    legible,
+    emptyCells: [],
+    estimated: [],
+    isSigned: false,
+    hasVoided: false,
+    notices: [],
+  };
 }
 
 /** A heading that occurs again gets a number, so that `column` can select it. */
@@ -142,9 +153,13 @@ function readColumns(content: Content, options: ParseRequest, timeZone: string |
     const timeline = readTimeline(part, times, { ...options, dateOrder }, usual);
     return rows.valueColumns.flatMap((column) => {
       const { index } = column;
-      const { notices, ...read } = tryValues(table, part, column, timeline, options.decimalMark);
+      const { notices, hasVoided, ...read } = tryValues(table, part, column, timeline, options.decimalMark);
       for (const notice of [...timeline.notices, ...notices]) content.notices.add(notice);
-      if (read.values instanceof Float64Array && read.values.every(Number.isNaN)) return [];
+      if (read.values instanceof Float64Array && read.values.every(Number.isNaN)) {
+        if (hasVoided) content.voided.add(`${group.meter} ${headingOf(table, index)}`.trim());
+        return [];
+      }
+
       const cell = readUnitCell(content, group.rows, column);
       const found: Column = {
         index,
@@ -210,7 +225,7 @@ function readContent(path: string, cells: ReturnType<typeof readCells>, options:
   const times = timeColumnsOf(table);
   const rows = groupRows(table, times.all, options.knownIds);
   const [layoutName, notices] = [nameCells(cells), new Set(rows.notices)];
-  return { path, layoutName, raw, grid, table, layout, units, times, rows, notices };
+  return { path, layoutName, raw, grid, table, layout, units, times, rows, notices, voided: new Set() };
 }
 
 /** The timestamp convention stated by the user, the layout or the file's text. */
@@ -294,6 +309,7 @@ function buildProfile(content: Content, options: ParseRequest, usual: UsualZone)
     holders: layout.holders?.(content.raw),
     headings: table.names,
     columns,
+    voided: [...content.voided],
     ignored: content.rows.ignored,
     notices: [...noticesOf(table, columns), ...describeUnheaded(table, layout), ...content.notices],
   };

@@ -17,6 +17,7 @@ import type { Settlement } from '../../../outputs/billing/final/booking.ts';
 import { History } from '../../../outputs/billing/final/history.ts';
 import {
   checkMeters,
+  describeVoided,
   listGuessedAmounts,
   listMonths,
 } from '../../../outputs/billing/final/official-files.ts';
@@ -83,6 +84,7 @@ function addMeterIds(register: Register, file: CommunityFile | null): Register {
 interface MeterReading {
   readonly meters: ReadonlyMap<string, Official>;
   readonly sources: OfficialSources;
+  readonly voided: readonly string[];
   readonly notices: readonly string[];
   readonly guesses: ReturnType<ReadingLog['listGuesses']>;
 }
@@ -103,7 +105,8 @@ function readMeters(
   args: OfficialOptions,
   { period, register, file, connections }: Membership,
 ): MeterReading {
-  if (!args.files?.length) return { meters: new Map(), sources: new Map(), notices: [], guesses: [] };
+  if (!args.files?.length)
+    return { meters: new Map(), sources: new Map(), voided: [], notices: [], guesses: [] };
   const log = new ReadingLog();
   const reader = new ProfileReader({
     log,
@@ -132,7 +135,13 @@ function readMeters(
     connections,
     billed: { startMs: stepStartMs(period, fromStep), endMs: stepStartMs(period, period.untilStep) },
   });
-  return { meters: byMember, sources, notices: [...read.notices, ...notices], guesses: log.listGuesses() };
+  return {
+    meters: byMember,
+    sources,
+    voided: read.voided,
+    notices: [...read.notices, ...notices],
+    guesses: log.listGuesses(),
+  };
 }
 
 function readPrices(args: OfficialOptions) {
@@ -147,8 +156,9 @@ function readPrices(args: OfficialOptions) {
 function checkMonth(
   { register, file, connections }: Membership,
   reading: MeterReading & ReturnType<typeof readPrices>,
-  { settled }: MonthSettlement,
+  settlement: MonthSettlement,
 ): { text: string; isError: boolean }[] {
+  const { settled } = settlement;
   const isStated = (id: string) => findEntry(file, register, id)?.connectionKw !== undefined;
 
   const implausible = checkMeters(reading.meters, settled).map((finding) => ({
@@ -156,7 +166,8 @@ function checkMonth(
     isError: finding.severity === 'error',
   }));
   const guessed = listGuessedAmounts(reading, settled, { onChain: connections, isStated });
-  const findings = [...guessed.map((text) => ({ text, isError: true })), ...implausible];
+  const errors = [...guessed, ...describeVoided(reading.voided, settlement)];
+  const findings = [...errors.map((text) => ({ text, isError: true })), ...implausible];
   if (settled.basis.calculation === LATEST_CALCULATION) return findings;
 
   const hint = `. An earlier release settled ${settled.month.period.month}; to leave it as it is, name another month with --month`;

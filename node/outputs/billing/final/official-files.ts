@@ -21,7 +21,8 @@ import type { Official, OfficialSources } from '../official-meters.ts';
 import { finalSteps, type Period, spanText, stepStartMs } from '../period.ts';
 import { intersect, isEmpty } from '../spans.ts';
 import { type ChainMonth, startOfStep } from './chain-month.ts';
-import type { SettledMonth } from './settle-month.ts';
+import { bookedRecord, type SettledMonth } from './settle-month.ts';
+import type { MonthSettlement } from './settlement.ts';
 
 /** The months with final steps that the data overlap; only `period` if it was requested explicitly. */
 export function listMonths(period: Period, spans: readonly Interval[], isAsked: boolean): string[] {
@@ -67,6 +68,20 @@ export function checkMeters(meters: ReadonlyMap<string, Official>, { month }: Se
   // `listGuessedAmounts` judges these two.
   const findings = checkPlausibility(members, month.period.timeZone, findBilledTime(month));
   return findings.filter(({ kind }) => kind !== 'beyond-connection' && kind !== 'solar-import');
+}
+
+/**
+ * Calculation 1 booked values whatever their status. A recalculation cannot take back those of a column that has no
+ * valid one: a record does not name its meters, so they may be another meter's.
+ */
+export function describeVoided([column]: readonly string[], { settled, records }: MonthSettlement): string[] {
+  const booked = bookedRecord(settled.month, records);
+  if (column === undefined || booked?.basis.calculation !== 1 || settled.basis.calculation === 1) return [];
+
+  const { month } = settled.month.period;
+  return [
+    `every value in ${column} is marked as missing, but the settlement of ${month} may have billed them. Move the folder final/${month} out of the books, and give all files of that month with --recalculate --supersede`,
+  ];
 }
 
 const findBilledTime = ({ period, fromStep, untilStep }: ChainMonth): Interval => ({
