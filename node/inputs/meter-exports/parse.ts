@@ -67,6 +67,9 @@ interface Content {
   readonly voided: Set<string>;
 }
 
+const isMarkedGap = (row: Row, { statusColumns }: ValueColumn): boolean =>
+  statusColumns.some((at) => marksGap(textAt(row, at)));
+
 /** Throws TableError. */
 function readValues(whole: Table, part: Table, column: ValueColumn, timeline: Timeline, mark?: DecimalMark) {
   const numbers = readNumbers(part, column.index, mark, whole);
@@ -77,8 +80,7 @@ function readValues(whole: Table, part: Table, column: ValueColumn, timeline: Ti
   const values = new Float64Array(timeline.rowIndex.length);
   const estimated: Period[] = [];
   const emptyCells: number[] = [];
-  const isEmpty = (row: Row) =>
-    row.merged?.[column.index] === undefined && !column.statusColumns.some((at) => marksGap(textAt(row, at)));
+  const isEmpty = (row: Row) => row.merged?.[column.index] === undefined && !isMarkedGap(row, column);
 
   for (let i = 0; i < values.length; i++) {
     const index = timeline.rowIndex[i]!;
@@ -91,8 +93,7 @@ function readValues(whole: Table, part: Table, column: ValueColumn, timeline: Ti
   const { merged, notices: ofMerged } = takeMergedReadings(part.rows, column.index, timeline, values);
   const isSigned = values.some((value) => value < 0);
   const notices = [...quality.notices, ...ofMerged];
-  const hasVoided = quality.missing.size > 0;
-  return { values, emptyCells, merged, estimated: joinPeriods(estimated), isSigned, hasVoided, notices };
+  return { values, emptyCells, merged, estimated: joinPeriods(estimated), isSigned, notices };
 }
 
 /** The table with a column's cells emptied where they are no numbers. */
@@ -107,15 +108,7 @@ function tryValues(whole: Table, part: Table, column: ValueColumn, timeline: Tim
   const readLegible = () =>
     readValues(withoutTexts(whole, column.index), withoutTexts(part, column.index), column, timeline, mark);
   const legible = namesRegister(whole.names[column.index]!) ? attempt(() => readLegible().values) : undefined;
-  return {
-    values: read,
-    legible,
-    emptyCells: [],
-    estimated: [],
-    isSigned: false,
-    hasVoided: false,
-    notices: [],
-  };
+  return { values: read, legible, emptyCells: [], estimated: [], isSigned: false, notices: [] };
 }
 
 /** A heading that occurs again gets a number, so that `column` can select it. */
@@ -153,10 +146,11 @@ function readColumns(content: Content, options: ParseRequest, timeZone: string |
     const timeline = readTimeline(part, times, { ...options, dateOrder }, usual);
     return rows.valueColumns.flatMap((column) => {
       const { index } = column;
-      const { notices, hasVoided, ...read } = tryValues(table, part, column, timeline, options.decimalMark);
+      const { notices, ...read } = tryValues(table, part, column, timeline, options.decimalMark);
       for (const notice of [...timeline.notices, ...notices]) content.notices.add(notice);
       if (read.values instanceof Float64Array && read.values.every(Number.isNaN)) {
-        if (hasVoided) content.voided.add(`${group.meter} ${headingOf(table, index)}`.trim());
+        if (group.rows.some((row) => isMarkedGap(row, column)))
+          content.voided.add(`${group.meter} ${headingOf(table, index)}`.trim());
         return [];
       }
 

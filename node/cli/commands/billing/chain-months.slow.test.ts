@@ -440,22 +440,29 @@ describe('months of release baa75c9b', () => {
   });
 
   it('keep no values in a recalculation that the files mark as invalid throughout', async () => {
-    const rows = Array.from({ length: 48 }, (_, hour) => {
-      const start = `2027-11-${29 + Math.floor(hour / 24)} ${hour % 24}:00`;
-      return [`p-0000,${start},0,L1`, `p-0001,${start},${hour % 24 === 18 ? 3 : 0},L3`];
-    });
-    writeFileSync(at('voided.csv'), ['meter,start,import kWh,status', ...rows.flat()].join('\n'));
-    const given = [at('voided.csv'), '--recalculate'];
+    const given = [at('voided.csv'), '--month=2027-11', '--recalculate'];
+    const expectStop = async (kwh: string) => {
+      const rows = Array.from({ length: 48 }, (_, hour) => {
+        const start = `2027-11-${29 + Math.floor(hour / 24)} ${hour % 24}:00`;
+        return [`p-0000,${start},0,L1`, `p-0001,${start},${kwh},L3`];
+      });
+      writeFileSync(at('voided.csv'), ['meter,start,import kWh,status', ...rows.flat()].join('\n'));
 
-    expect((await billing(0, 'reconcile', ...given, '--book')).err).toMatch(
-      /error: every value in "p-0001 import kWh" of .*voided\.csv.*final\/2027-11.*--supersede/s,
-    );
+      expect((await billing(0, 'reconcile', ...given, '--book')).err).toMatch(
+        /error: every value in "p-0001 import kWh" of .*voided\.csv.*final\/2027-11.*--supersede/s,
+      );
+    };
+    await expectStop('');
+    await expectStop('0.125');
 
+    // A recalculation without files copies the values into a new record.
+    await succeed(0, 'reconcile', '--month=2027-11', '--recalculate', '--book');
+    await expectStop('0.125');
+
+    // The flat's own estimates count again: 0.70 instead of 1.50.
     for (const home of [0, 1])
       rmSync(at(`home${home}/billing/final/2027-11`), { recursive: true, force: true });
     await book(...given, '--supersede');
-
-    // The flat's own estimates count again: 0.70 instead of 1.50.
     expect(await close('2027-11', '--revise')).toBe(-0.8);
     await succeed(0, 'reconcile', ...given, '--book');
   });

@@ -21,7 +21,7 @@ import type { Official, OfficialSources } from '../official-meters.ts';
 import { finalSteps, type Period, spanText, stepStartMs } from '../period.ts';
 import { intersect, isEmpty } from '../spans.ts';
 import { type ChainMonth, startOfStep } from './chain-month.ts';
-import { bookedRecord, type SettledMonth } from './settle-month.ts';
+import type { SettledMonth } from './settle-month.ts';
 import type { MonthSettlement } from './settlement.ts';
 
 /** The months with final steps that the data overlap; only `period` if it was requested explicitly. */
@@ -71,16 +71,16 @@ export function checkMeters(meters: ReadonlyMap<string, Official>, { month }: Se
 }
 
 /**
- * Calculation 1 booked values whatever their status. A recalculation cannot take back those of a column that has no
- * valid one: a record does not name its meters, so they may be another meter's.
+ * Calculation 1 booked values whatever their status, and later records inherit them. A recalculation cannot take back
+ * those of a column without a valid one: a record does not name its meters, so they may be another meter's.
  */
 export function describeVoided([column]: readonly string[], { settled, records }: MonthSettlement): string[] {
-  const booked = bookedRecord(settled.month, records);
-  if (column === undefined || booked?.basis.calculation !== 1 || settled.basis.calculation === 1) return [];
+  const beganWithFirst = records.some(({ basis }) => basis.calculation === 1);
+  if (column === undefined || !beganWithFirst || settled.basis.calculation === 1) return [];
 
   const { month } = settled.month.period;
   return [
-    `every value in ${column} is marked as missing, but the settlement of ${month} may have billed them. Move the folder final/${month} out of the books, and give all files of that month with --recalculate --supersede`,
+    `every value in ${column} is marked as missing, but an earlier release may have billed them in ${month}; leaving the column out would keep them. Each signer must move billing/final/${month} away, then give all of that month's files, including any --prices, with --month ${month} --recalculate --supersede`,
   ];
 }
 
