@@ -35,36 +35,36 @@ beforeAll(() => {
   execFileSync(process.execPath, ['scripts/build.mjs'], { cwd: copy });
 }, LIMIT_MS);
 
-it.concurrent.for(LIVE_FAULTS)(
-  '$plant fails $fails',
-  { timeout: LIMIT_MS },
-  async (fault, { expect, onTestFinished }) => {
-    const { plant, fails, scenario, options = [], size = SMALL } = fault;
-    const dir = join(copy, `net-${LIVE_FAULTS.indexOf(fault)}`);
-    const planted = { cwd: copy, env: { ...process.env, PLANT: plant } };
-    const testnet = (...argv) =>
-      new Promise((resolve) => {
-        const report = (error, out, err) => resolve({ code: error?.code ?? 0, out, err });
-        execFile(process.execPath, ['dist/cli.mjs', 'testnet', ...argv, '--dir', dir], planted, report);
-      });
+async function expectToFail(fault, { expect, onTestFinished }) {
+  const { plant, fails, scenario, options = [], size = SMALL } = fault;
+  const dir = join(copy, `net-${LIVE_FAULTS.indexOf(fault)}`);
+  const planted = { cwd: copy, env: { ...process.env, PLANT: plant } };
+  const testnet = (...argv) =>
+    new Promise((resolve) => {
+      const report = (error, out, err) => resolve({ code: error?.code ?? 0, out, err });
+      execFile(process.execPath, ['dist/cli.mjs', 'testnet', ...argv, '--dir', dir], planted, report);
+    });
 
-    const files = scenario === undefined ? [] : [`${dir}.mjs`];
-    for (const file of files)
-      writeFileSync(file, `export default { name: 'planted', async run(net) { ${scenario} } };`);
-    if (scenario !== undefined && fault.command === undefined) {
-      onTestFinished(() => testnet('down'));
-      await testnet('up', ...size);
-    }
+  const files = scenario === undefined ? [] : [`${dir}.mjs`];
+  for (const file of files)
+    writeFileSync(file, `export default { name: 'planted', async run(net) { ${scenario} } };`);
+  if (scenario !== undefined && fault.command === undefined) {
+    onTestFinished(() => testnet('down'));
+    await testnet('up', ...size);
+  }
 
-    const usual = scenario === undefined ? ['run', ...size, '--steps', '4'] : ['chaos'];
-    const [command, ...flags] = fault.command?.split(' ') ?? usual;
-    const { out, err, code } = await testnet(command, ...files, ...flags, ...options, '--json');
+  const usual = scenario === undefined ? ['run', ...size, '--steps', '4'] : ['chaos'];
+  const [command, ...flags] = fault.command?.split(' ') ?? usual;
+  const { out, err, code } = await testnet(command, ...files, ...flags, ...options, '--json');
 
-    expect(code, err).toBe(EXIT.checkFailed);
-    const failed = JSON.parse(out).checks.filter(({ status }) => status === 'failed');
-    expect(
-      fails.filter((part) => !failed.some(({ name }) => name.includes(part))),
-      err,
-    ).toEqual([]);
-  },
-);
+  expect(code, err).toBe(EXIT.checkFailed);
+  const failed = JSON.parse(out).checks.filter(({ status }) => status === 'failed');
+  expect(
+    fails.filter((part) => !failed.some(({ name }) => name.includes(part))),
+    err,
+  ).toEqual([]);
+}
+
+const { together, alone } = Object.groupBy(LIVE_FAULTS, ({ isAlone }) => (isAlone ? 'alone' : 'together'));
+it.concurrent.for(together)('$plant fails $fails', { timeout: LIMIT_MS }, expectToFail);
+it.for(alone)('$plant fails $fails', { timeout: LIMIT_MS }, expectToFail);

@@ -12,6 +12,8 @@ export interface LiveFault {
   options?: string[];
   /** Replaces the three miners without further homes. */
   size?: string[];
+  /** Runs after the others, because a node that lags makes its check inconclusive. */
+  isAlone?: boolean;
 }
 
 export const EDITS: [path: string, from: string, to: string][] = [
@@ -201,8 +203,10 @@ export const LIVE_FAULTS: LiveFault[] = [
   {
     plant: 'omit-cancels',
     command: 'chaos --miners 1 --prosumers 1 --paced',
+    // In a window that is about to close, the cancel would have no fair chance.
     scenario: `const { call } = net.node('n02');
-      const { id } = await call('market_submitOrder', { side: 'buy', energyWh: 300, limitMicroEurPerKwh: 200_000 });
+      const step = (await net.advance({ steps: 1 })).settledStep + 4;
+      const { id } = await call('market_submitOrder', { step, side: 'buy', energyWh: 300, limitMicroEurPerKwh: 200_000 });
       await call('market_cancelOrder', { id });`,
     fails: ['no transaction was lost', 'every acknowledged transaction'],
   },
@@ -222,6 +226,7 @@ export const LIVE_FAULTS: LiveFault[] = [
     plant: 'idle-market',
     size: ['--miners', '1', '--prosumers', '9', '--seed', '7', '--start-hour', '11'],
     fails: ['the oracles reported', 'members negotiated'],
+    isAlone: true,
   },
   { plant: 'no-prices', command: `${NINE_HOMES} --steps 12`, fails: ['negotiators learn'] },
   { plant: 'no-ring', command: `${NINE_HOMES} --steps 4`, fails: ['intents reach'] },
