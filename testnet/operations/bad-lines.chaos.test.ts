@@ -9,15 +9,19 @@ import {
   openHostedTestnet,
   startMesh,
   waitForHeight,
+  waitForMesh,
   waitForOneTip,
 } from './testing/hosted-testnet.ts';
 import { countLostPeers, holdBlackHole, listConnections, timeRecovery } from './testing/line-faults.ts';
-import { canUseNamespaces, PUBLIC_V4 } from './testing/namespaces.ts';
+import { canUseNamespaces, PUBLIC_V4, stopProgram } from './testing/namespaces.ts';
 import { waitUntil } from './testing/routed-community.ts';
 
 const readChain = (node: HostedNode) => node.call('chain_getInfo');
 const listPeerIds = async (node: HostedNode) =>
   (await node.call('net_peers')).map(({ peerId }) => peerId).sort();
+
+/** Needs the log level `debug`. */
+const countSilences = (node: HostedNode) => node.readLog().split('"peer silent"').length - 1;
 
 async function waitForFinality(node: HostedNode): Promise<void> {
   const { height } = await readChain(node);
@@ -34,6 +38,12 @@ async function measureLags(reference: HostedNode, node: HostedNode, seconds: num
     lags.push((performance.now() - fromMs) / 1000);
   }
   return lags;
+}
+
+/** Serves the household's other traffic on port 5000. `handler` is code that gets each `socket`. */
+async function listen({ machine }: HostedNode, handler: string): Promise<void> {
+  machine.start(process.execPath, '-e', `net.createServer((socket) => ${handler}).listen(5000)`);
+  await waitUntil('it listens', async () => (await machine.run('ss', '-Htln', 'sport = 5000')) !== '');
 }
 
 describe.skipIf(!canUseNamespaces())('nodes on bad lines (need root)', { timeout: 900_000 }, () => {
@@ -76,27 +86,60 @@ describe.skipIf(!canUseNamespaces())('nodes on bad lines (need root)', { timeout
     expect(stalls.length).toBeLessThanOrEqual(1);
   });
 
-  it('keep their connections on a full line of 56 kbit/s', async (context) => {
+  it('keep their connections on a full line of 56 kbit/s that stalls, but loses nothing', async (context) => {
     const { nodes, internet } = await openHostedTestnet(context, { miners: 3, lightNodes: 1 });
     const [reference, , ...slow] = nodes;
-    await startMesh(nodes);
-    const before = new Set((await Promise.all(slow.map(listConnections))).flat());
+    await startMesh(nodes, 'log.level=debug');
+    const before = (await Promise.all(slow.map(listConnections))).flat();
+    const throttle = (kbitPerSecond: number) =>
+      Promise.all(slow.map(({ machine }) => internet.throttle(machine, kbitPerSecond, 3_600)));
 
-    // Other traffic of the household keeps the line's queue full.
-    for (const { machine, address } of slow) {
-      await internet.throttle(machine, 56);
-      machine.start(process.execPath, '-e', 'net.createServer((socket) => socket.resume()).listen(5000)');
-      await waitUntil('it listens', async () => (await machine.run('ss', '-Htln', 'sport = 5000')) !== '');
-      reference.machine.start('bash', '-c', `exec cat /dev/zero >/dev/tcp/${address}/5000`);
+    // An echo keeps two seconds' worth of bytes in each queue. BBR would hold some of them back.
+    const server = await internet.addHost('server', [`${PUBLIC_V4}.201`]);
+    await server.shell(`ip route replace ${PUBLIC_V4}.0/24 dev wan congctl reno`);
+    await throttle(56);
+    const echoes = [];
+    for (const node of slow) {
+      await listen(node, 'socket.pipe(socket)');
+      const echo = `const s = net.connect(5000, '${node.address}'); s.write(Buffer.alloc(14_000)); s.pipe(s)`;
+      echoes.push(server.start(process.execPath, '-e', echo));
     }
     await delay(90_000);
     for (const node of slow) await waitForHeight(node, (await readChain(reference)).height);
+    expect(echoes.map(({ exitCode }) => exitCode)).toEqual([null, null]);
 
-    // Both slow nodes list a connection between them.
-    const after = new Set((await Promise.all(slow.map(listConnections))).flat());
-    const added = [...after].filter((end) => !before.has(end));
-    expect(added.length, `new connections from ${added}`).toBeLessThanOrEqual(2);
+    // Each node doubts a connection, but a second one cannot overtake it in the queue.
+    const silences = slow.map(countSilences);
+    await throttle(1);
+    await waitUntil('peers fall silent', () => slow.every((node, i) => countSilences(node) > silences[i]));
+    await throttle(1_000);
+    await waitForFinality(slow[1]);
+
+    const after = (await Promise.all(slow.map(listConnections))).flat();
+    expect(before.filter((end) => !after.includes(end))).toEqual([]);
     expect(nodes.map(countLostPeers)).toEqual([0, 0, 0, 0]);
+  });
+
+  // The flood costs a fifth of all packets. TCP's back-off then stalls connections for so long that they are rightly
+  // replaced or closed, any number of them.
+  it('follow the chain while a flood overflows the queue at 56 kbit/s', async (context) => {
+    const { nodes, internet } = await openHostedTestnet(context, { miners: 3, lightNodes: 1 });
+    const [reference, , ...slow] = nodes;
+    await startMesh(nodes);
+
+    const floods = [];
+    for (const node of slow) {
+      await internet.throttle(node.machine, 56, 2);
+      await listen(node, 'socket.resume()');
+      floods.push(reference.machine.start('bash', '-c', `exec cat /dev/zero >/dev/tcp/${node.address}/5000`));
+    }
+    await delay(90_000);
+    for (const node of slow) await waitForHeight(node, (await readChain(reference)).height);
+    expect(floods.map(({ exitCode }) => exitCode)).toEqual([null, null]);
+
+    for (const flood of floods) await stopProgram(flood, 'SIGKILL');
+    await waitForMesh(nodes);
+    await waitForFinality(slow[1]);
   });
 
   it('form a line that carries an order, rejoins after its middle dies, and passes silent seeds', async (context) => {

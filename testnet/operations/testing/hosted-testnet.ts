@@ -99,13 +99,17 @@ export async function waitForOneTip(nodes: readonly MachineNode[]): Promise<void
   );
 }
 
+/** Waits until each node is connected to all others. */
+export async function waitForMesh(nodes: readonly HostedNode[]): Promise<void> {
+  for (const node of nodes) {
+    const hasAll = async (): Promise<boolean> => (await node.call('net_peers')).length === nodes.length - 1;
+    await waitUntil(`${node.name} has all peers`, hasAll, 1_000);
+  }
+}
+
 /** Starts the nodes, and waits until each is connected to all others and has three blocks. */
 export async function startMesh(nodes: readonly HostedNode[], ...settings: string[]): Promise<void> {
   await Promise.all(nodes.map((node) => node.start(...settings)));
-
-  for (const node of nodes) {
-    const hasAll = async () => (await node.call('net_peers')).length === nodes.length - 1;
-    await waitUntil(`${node.name} has all peers`, hasAll, 1_000);
-    await waitForHeight(node, 3);
-  }
+  await waitForMesh(nodes);
+  for (const node of nodes) await waitForHeight(node, 3);
 }

@@ -197,9 +197,9 @@ export function createInternet(dir: string, names: Record<string, string[]>) {
     drop: async (...matches: string[]) =>
       void (await Promise.all(hosts.map((host) => dropArriving(host, matches)))),
 
-    /** Limits the machine's download, with a queue of two seconds. */
-    async throttle({ name }: Machine, kbitPerSecond: number): Promise<void> {
-      const limit = `tbf rate ${kbitPerSecond}kbit burst 3000 latency 2s`;
+    /** Limits the machine's download, and drops the packets that would queue for longer than `queueSeconds`. */
+    async throttle({ name }: Machine, kbitPerSecond: number, queueSeconds: number): Promise<void> {
+      const limit = `tbf rate ${kbitPerSecond}kbit burst 3000 latency ${queueSeconds}s`;
       await (await ready).shell(`tc qdisc replace dev ${name} root ${limit}`);
     },
 
