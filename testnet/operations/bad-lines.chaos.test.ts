@@ -90,7 +90,7 @@ describe.skipIf(!canUseNamespaces())('nodes on bad lines (need root)', { timeout
     const { nodes, internet } = await openHostedTestnet(context, { miners: 3, lightNodes: 1 });
     const [reference, , ...slow] = nodes;
     await startMesh(nodes, 'log.level=debug');
-    const before = (await Promise.all(slow.map(listConnections))).flat();
+    const before = new Set((await Promise.all(slow.map(listConnections))).flat());
     const throttle = (kbitPerSecond: number) =>
       Promise.all(slow.map(({ machine }) => internet.throttle(machine, kbitPerSecond, 3_600)));
 
@@ -98,31 +98,36 @@ describe.skipIf(!canUseNamespaces())('nodes on bad lines (need root)', { timeout
     const server = await internet.addHost('server', [`${PUBLIC_V4}.201`]);
     await server.shell(`ip route replace ${PUBLIC_V4}.0/24 dev wan congctl reno`);
     await throttle(56);
-    const echoes = [];
     for (const node of slow) {
       await listen(node, 'socket.pipe(socket)');
       const echo = `const s = net.connect(5000, '${node.address}'); s.write(Buffer.alloc(14_000)); s.pipe(s)`;
-      echoes.push(server.start(process.execPath, '-e', echo));
+      server.start(process.execPath, '-e', echo);
     }
     await delay(90_000);
     for (const node of slow) await waitForHeight(node, (await readChain(reference)).height);
-    expect(echoes.map(({ exitCode }) => exitCode)).toEqual([null, null]);
 
-    // Each node doubts a connection, but a second one cannot overtake it in the queue.
+    // The line can deliver 630 kB in that time.
+    for (const { machine } of slow)
+      expect((await internet.readThrottle(machine)).bytes).toBeGreaterThan(500_000);
+
+    // A stall makes connections silent, but is no reason to close them.
     const silences = slow.map(countSilences);
     await throttle(1);
     await waitUntil('peers fall silent', () => slow.every((node, i) => countSilences(node) > silences[i]));
     await throttle(1_000);
-    await waitForFinality(slow[1]);
+    await waitForOneTip(nodes);
+    await waitForFinality(reference);
+    for (const { machine } of slow) expect((await internet.readThrottle(machine)).drops).toBe(0);
 
-    const after = (await Promise.all(slow.map(listConnections))).flat();
-    expect(before.filter((end) => !after.includes(end))).toEqual([]);
+    const after = new Set((await Promise.all(slow.map(listConnections))).flat());
+    expect([...before.difference(after)]).toEqual([]);
+    expect(after.difference(before).size).toBeLessThanOrEqual(2);
     expect(nodes.map(countLostPeers)).toEqual([0, 0, 0, 0]);
   });
 
   // The flood costs a fifth of all packets. TCP's back-off then stalls connections for so long that they are rightly
   // replaced or closed, any number of them.
-  it('follow the chain while a flood overflows the queue at 56 kbit/s', async (context) => {
+  it('catch up while a flood overflows the queue at 56 kbit/s, and regain their peers', async (context) => {
     const { nodes, internet } = await openHostedTestnet(context, { miners: 3, lightNodes: 1 });
     const [reference, , ...slow] = nodes;
     await startMesh(nodes);
@@ -135,11 +140,12 @@ describe.skipIf(!canUseNamespaces())('nodes on bad lines (need root)', { timeout
     }
     await delay(90_000);
     for (const node of slow) await waitForHeight(node, (await readChain(reference)).height);
-    expect(floods.map(({ exitCode }) => exitCode)).toEqual([null, null]);
+    for (const { machine } of slow) expect((await internet.readThrottle(machine)).drops).toBeGreaterThan(0);
 
     for (const flood of floods) await stopProgram(flood, 'SIGKILL');
     await waitForMesh(nodes);
-    await waitForFinality(slow[1]);
+    await waitForOneTip(nodes);
+    await waitForFinality(reference);
   });
 
   it('form a line that carries an order, rejoins after its middle dies, and passes silent seeds', async (context) => {

@@ -203,6 +203,11 @@ export function createInternet(dir: string, names: Record<string, string[]>) {
       await (await ready).shell(`tc qdisc replace dev ${name} root ${limit}`);
     },
 
+    /** The bytes that a throttled download has delivered, and the packets that it has dropped. */
+    async readThrottle({ name }: Machine): Promise<{ bytes: number; drops: number }> {
+      return JSON.parse(await (await ready).shell(`tc -statistics -json qdisc show dev ${name}`))[0];
+    },
+
     close: async () => void (await Promise.all(lab.children.map((child) => stopProgram(child, 'SIGKILL')))),
   };
 }
