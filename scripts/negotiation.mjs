@@ -1,4 +1,3 @@
-import { importSource } from './import-source.mjs';
+import { main } from './negotiation.ts';
 
-const { main } = await importSource('negotiation', ['scripts/negotiation.ts']);
 main();
