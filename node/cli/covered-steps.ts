@@ -10,7 +10,8 @@ interface Steps {
 
 /** Says which steps an answer covers, if it ends before the last one that the user named. Both ends are inclusive. */
 export function noteCoveredSteps(asked: Steps, covered: Steps): void {
-  const [first, last] = [covered.fromStep ?? 0, covered.toStep ?? -1];
+  const first = covered.fromStep ?? 0;
+  const last = covered.toStep ?? -1;
   // Step 0 is where a range begins by default.
   const wanted = asked.toStep ?? (asked.fromStep || -1);
   if (wanted <= last) return;

@@ -55,7 +55,8 @@ function findTestnet(dataDir: string, typedDir?: string): string | undefined {
 
 /** The value of `--dir` for the folder's testnet; undefined if it has none, or that is the default. */
 function findTestnetOption(dataDir: string): string | undefined {
-  const [dir, current] = [findTestnet(dataDir), currentTestnet()];
+  const dir = findTestnet(dataDir);
+  const current = currentTestnet();
   return current !== null && dir === resolveLinks(current) ? undefined : dir;
 }
 

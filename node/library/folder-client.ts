@@ -91,7 +91,8 @@ async function checkNode(folder: Folder, contact: Contact, reader: RpcClient): P
 function openSession(folder: Folder, contact: Contact, purpose: Purpose): Session {
   const open = (use: Purpose): RpcClient =>
     createRpcClient({ ...folder.options, url: contact.url, ...contact.credentials[use] });
-  const [probe, client] = [open('read'), open(purpose)];
+  const probe = open('read');
+  const client = open(purpose);
 
   let isOpen = true;
   const close = (): void => {

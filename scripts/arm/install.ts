@@ -78,7 +78,8 @@ export function installNode(folder: string): string {
   if (process.arch !== 'x64' || !existsSync(KEYRING))
     throw new Error('this needs Debian 12 or newer on x86-64');
 
-  const [system, qemu] = [join(folder, 'system'), join(folder, 'qemu')];
+  const system = join(folder, 'system');
+  const qemu = join(folder, 'qemu');
   unpackPackages(qemu, 'amd64', ['qemu-user']);
   unpackPackages(system, 'arm64', ['libc6', 'libstdc++6', 'libatomic1']);
   symlinkSync('usr/lib', join(system, 'lib'));

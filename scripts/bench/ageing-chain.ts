@@ -32,7 +32,9 @@ async function* mine(document: GenesisDocument, length: number) {
   const { genesis } = document;
   const rules = { genesis, genesisRoot: genesisRoot(genesis), verifier: loadVerifier().verifier };
   const traffic = createTraffic(rules.genesisRoot, genesis.members.length);
-  const [signers, work, rng] = [createSigners('account', MINERS), await fastWork(), createRng(1n)];
+  const signers = createSigners('account', MINERS);
+  const work = await fastWork();
+  const rng = createRng(1n);
   const timeOf = (height: number) => genesis.timeMs + height * genesis.params.spacingMs;
   const beginning = genesisAnchorOf(document);
   let { state } = beginning;

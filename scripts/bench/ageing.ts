@@ -117,7 +117,8 @@ export async function benchAgeing(options: {
   if (rows.length === 0) throw new Error(`--only: expected ageing, ${all.join(', ')}`);
   if (!Number.isInteger(blocks) || blocks < MIN_BLOCKS)
     throw new Error(`--blocks: expected at least ${MIN_BLOCKS}`);
-  const [young, old] = [await prepare(node, dist, YOUNG_BLOCKS), await prepare(node, dist, blocks)];
+  const young = await prepare(node, dist, YOUNG_BLOCKS);
+  const old = await prepare(node, dist, blocks);
   // Alternating, so that a change in the machine's load affects both.
   for (let repeat = 0; repeat < REPEATS; repeat++) {
     for (const subject of [young, old]) await measure(subject, rows, repeat);

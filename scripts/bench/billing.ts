@@ -59,7 +59,8 @@ function readingSeconds(folder: string): number {
 
 export function benchBilling(wattmesh: string): Promise<Benchmark[]> {
   return withScratch((dir) => {
-    const [community, downloads] = [writeCommunity(dir), join(dir, 'downloads')];
+    const community = writeCommunity(dir);
+    const downloads = join(dir, 'downloads');
     const reading = readingSeconds(downloads);
     const close = [
       'billing',

@@ -176,7 +176,8 @@ async function measure(
   wanted: (...names: string[]) => boolean,
 ): Promise<Benchmark[]> {
   const { height, addresses: seeds } = peers;
-  const [whole, short] = [join(dir, 'whole'), join(dir, 'short')];
+  const whole = join(dir, 'whole');
+  const short = join(dir, 'short');
   prepare(whole, { genesis, seeds, start: 'genesis' });
   const cold = await runTo(node, whole, height);
   const what = `${height} blocks, 3 of 10 peers stalling or lying`;

@@ -22,7 +22,8 @@ interface Usage {
 function trackUsage(): () => Usage {
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc') as () => void;
-  let [fromMs, peakBytes] = [cpuTimeMs(), 0];
+  let fromMs = cpuTimeMs();
+  let peakBytes = 0;
   const sample = () => {
     peakBytes = Math.max(peakBytes, process.memoryUsage.rss());
   };

@@ -21,7 +21,6 @@ import { genesisFileText } from '../../node/daemon/setup/node-folder.ts';
 import { readRunningFile, readToken } from '../../node/inputs/config/running-file.ts';
 import { createSimCommunity } from '../../node/lab/simulation/engine/community.ts';
 import { signerFromSeed } from '../../node/platform/crypto/ed25519.ts';
-import { toHex } from '../../node/platform/util/bytes.ts';
 import { writeFolder } from './ageing-node.ts';
 import { type Benchmark, round } from './interface.ts';
 import { cpuMsOf } from './process.ts';
@@ -46,7 +45,7 @@ function createCommunity(): Community {
   const seeds = new Map<string, Uint8Array>();
   const keep = (seed: Uint8Array): Signer => {
     const signer = signerFromSeed(seed);
-    seeds.set(toHex(signer.publicKey), seed);
+    seeds.set(signer.publicKey.toHex(), seed);
     return signer;
   };
   const { document, members } = createSimCommunity({
@@ -83,7 +82,7 @@ async function startMiner(
     p2p: { port: 0, seeds },
     log: { level: 'warn' },
   };
-  const account = toHex(community.seeds.get(toHex(community.accounts[member]!.publicKey))!);
+  const account = community.seeds.get(community.accounts[member]!.publicKey.toHex())!.toHex();
   writeFolder(root, genesis, settings, { account });
   const child = spawn(process.execPath, [script, 'start', '--data-dir', root], { stdio: 'ignore' });
   const ended = new Promise((resolve) => child.once('exit', resolve));
@@ -114,7 +113,7 @@ function* orders({ genesis, accounts }: Community): Generator<string> {
         const payload = { side: account % 2, energyWh: 1 + sequence, limitMicroEurPerKwh: 100_000 + account };
         const body = createBody({ kind: 'order', step, account, sequence, payload });
         const signatures = [signer.sign(transactionMessage(root, body))];
-        yield toHex(encode(Transaction, { body, signatures }));
+        yield encode(Transaction, { body, signatures }).toHex();
       }
     }
   }

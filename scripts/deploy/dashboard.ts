@@ -206,7 +206,9 @@ const selectJob = (expression: string): string =>
 
 /** Lays out panels from left to right, starting a new row when one does not fit. */
 function placed(): object[] {
-  let [x, y, rowHeight] = [0, 0, 0];
+  let x = 0;
+  let y = 0;
+  let rowHeight = 0;
   return PANELS.map(({ title, text, queries, unit = 'none', width, kind }, id) => {
     const h = kind === 'stat' ? HEIGHT.stat : HEIGHT.graph;
     if (x + width > COLUMNS) {

@@ -12,7 +12,6 @@ import {
   PROTOCOLS,
   TransactionBatch,
 } from '../../node/chain/protocol/wire.ts';
-import { toHex } from '../../node/platform/util/bytes.ts';
 import { createRng } from '../../node/platform/util/rng.ts';
 import { invariant } from './interface.ts';
 import type { World } from './world.ts';
@@ -162,7 +161,7 @@ function note(subject: Subject, effect: Effect): void {
         return void invariant(decode(TransactionBatch, effect.bytes) !== null, 'no batch');
       const block = decode(BlockAnnouncement, effect.bytes);
       invariant(block !== null, 'malformed published message');
-      const parent = toHex(block.signedHeader.header.body.parent);
+      const parent = block.signedHeader.header.body.parent.toHex();
       invariant(!subject.signedOn.has(parent), 'two own blocks on one parent');
       subject.signedOn.add(parent);
       outcomes.add('published');

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fromHex, toHex } from '../../node/platform/util/bytes.ts';
+import { fromHex } from '../../node/platform/util/bytes.ts';
 
 export interface StoredInput {
   /** File name without the extension. */
@@ -42,7 +42,7 @@ export function storeInput(root: string, target: string, input: { name: string; 
   const text = Buffer.from(input.bytes).toString('latin1');
   const isPlain = PLAIN.test(text) && text !== '';
   const path = join(folder, `${input.name}.${isPlain ? 'txt' : 'hex'}`);
-  const lines = toHex(input.bytes).match(new RegExp(`.{1,${HEX_LINE}}`, 'g')) ?? [];
+  const lines = input.bytes.toHex().match(new RegExp(`.{1,${HEX_LINE}}`, 'g')) ?? [];
   writeFileSync(path, isPlain ? text : `${lines.join('\n')}\n`);
   return path;
 }

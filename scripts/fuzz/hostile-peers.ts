@@ -24,7 +24,6 @@ import {
 import { BlocksAnswer, HeadersAnswer, Status, TransactionBatch } from '../../node/chain/protocol/wire.ts';
 import type { ChainStore } from '../../node/daemon/store/chain/chain-store.ts';
 import { createLightServer, type LightServer } from '../../node/daemon/store/light/light-server.ts';
-import { toHex } from '../../node/platform/util/bytes.ts';
 import { createRng } from '../../node/platform/util/rng.ts';
 import { bodyFrom } from './bodies.ts';
 import { distort, distortSometimes } from './distort.ts';
@@ -61,7 +60,7 @@ export function createHostilePeers(reader: Reader, world: World): HostilePeers {
   const idle = { replay: [], snapshotHeights: [], miner: null, mining: false };
   const source = createCore({ ...idle, rules: world.rules, start, rng: createRng(2n) });
 
-  const find = (id: Uint8Array) => blocks.find(({ node }) => node.idHex === toHex(id));
+  const find = (id: Uint8Array) => blocks.find(({ node }) => node.idHex === id.toHex());
   const store: Pick<ChainStore, 'block' | 'receipts'> = {
     block: async (_height, id) => find(id)?.block ?? null,
     receipts: async (id) => find(id)?.execution.receipts ?? null,

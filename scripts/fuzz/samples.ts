@@ -100,7 +100,8 @@ function needlessMarker(line: SettlementLine): Uint8Array {
 /** Samples of the types that version 6 extends, from the upgraded trunk. */
 export function version6Samples({ trunk, rules }: World): Readonly<Record<string, readonly Uint8Array[]>> {
   const lines = trunk.flatMap(({ execution }) => execution.receipts.settlements);
-  const [base, extended] = [lines[0]!, lines.at(-1)!];
+  const base = lines[0]!;
+  const extended = lines.at(-1)!;
   const lists = [[extended], [base, extended], [base, base]];
   return {
     transaction: [encode(Transaction, trunk[0]!.block.transactions.at(-1)!)],

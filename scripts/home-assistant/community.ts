@@ -7,7 +7,6 @@ import { genesisFileText, writeNodeFolder } from '../../node/daemon/setup/node-f
 import { buildGenesis, keySeedsOf } from '../../node/inputs/community/genesis.ts';
 import { createManifest } from '../../node/inputs/community/manifest.ts';
 import { NodeConfig } from '../../node/inputs/config/node-config.ts';
-import { toHex } from '../../node/platform/util/bytes.ts';
 import { until } from '../../node/platform/util/testing/until.ts';
 import { HOUR_MS, MINUTE_MS } from '../../node/platform/util/time.ts';
 import { type Daemon, startDaemon } from '../../testnet/testing/daemon.ts';
@@ -56,9 +55,9 @@ function found(folder: string): void {
       genesis: genesisFileText(genesis, { development: true }),
       config: NodeConfig.parse({ ...common, ...node }),
       keys: {
-        peer: toHex(peer),
-        account: toHex(account),
-        meter: toHex(meter),
+        peer: peer.toHex(),
+        account: account.toHex(),
+        meter: meter.toHex(),
         oracle: null,
         regulator: null,
       },

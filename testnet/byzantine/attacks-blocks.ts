@@ -3,7 +3,6 @@
 import { blockId, transactionsRoot } from '../../node/chain/protocol/codec.ts';
 import type { HeaderBody, SignedHeader, Transaction } from '../../node/chain/protocol/types.ts';
 import { signerFromSeed } from '../../node/platform/crypto/ed25519.ts';
-import { toHex } from '../../node/platform/util/bytes.ts';
 import { type Arena, type Attack, type AttackResult, PROMPT_BAN } from './attack.ts';
 import { encodeBlock, gossipUntilOut, messageFrame, randomBytes, sendUntilOut } from './tools.ts';
 import { waitFor } from './view.ts';
@@ -37,7 +36,7 @@ async function header(
   return gossipUntilOut(arena, 'block', { most: 1 }, () => encodeBlock(signed));
 }
 
-const idOf = (signed: SignedHeader) => toHex(blockId(signed.header));
+const idOf = (signed: SignedHeader) => blockId(signed.header).toHex();
 
 /** A key that was never admitted. */
 const unadmittedSigner = (arena: Arena) => signerFromSeed(randomBytes(arena.rng, 32));

@@ -5,7 +5,6 @@ import type { Transaction } from '../../node/chain/protocol/types.ts';
 import { TransactionBatch } from '../../node/chain/protocol/wire.ts';
 import { signerFromSeed } from '../../node/platform/crypto/ed25519.ts';
 import { hashMessage } from '../../node/platform/p2p/gossip/gossip.ts';
-import { toHex } from '../../node/platform/util/bytes.ts';
 import { type Arena, type Attack, type AttackResult, PROMPT_BAN } from './attack.ts';
 import { gossipFrame, type RawRpc } from './frames.ts';
 import { encodeBlock, gossipUntilOut, messageFrame, randomBytes, sendUntilOut } from './tools.ts';
@@ -93,7 +92,7 @@ async function spoofed(arena: Arena): Promise<AttackResult> {
     gossipFrame({ messages: [message] }),
   );
 
-  const idHex = toHex(transactionId(order));
+  const idHex = transactionId(order).toHex();
   const taken = await arena.view.knowsTransaction(idHex);
   if (taken) return { ...result, fault: 'the target accepted a message with a forged source' };
 

@@ -1,7 +1,6 @@
 /** Attacks that withhold valid blocks, to waste other miners' work or revert final blocks. */
 import { decode, encode } from '../../node/chain/protocol/codec.ts';
 import { BlocksAnswer, BlocksRequest, HeadersAnswer } from '../../node/chain/protocol/wire.ts';
-import { toHex } from '../../node/platform/util/bytes.ts';
 import type { Arena, Attack, AttackResult } from './attack.ts';
 import { NOTHING, play, statusBytes } from './attacks-sync.ts';
 import type { Tip } from './forge.ts';
@@ -101,7 +100,7 @@ async function overpower(arena: Arena): Promise<AttackResult> {
         );
       if (protocol !== 'blocks') return NOTHING;
 
-      const wanted = new Set(decode(BlocksRequest, request)?.map(toHex));
+      const wanted = new Set(decode(BlocksRequest, request)?.map((bytes) => bytes.toHex()));
       return encode(
         BlocksAnswer,
         chain.filter((tip) => wanted.has(tip.node.idHex)).map(({ block }) => block),

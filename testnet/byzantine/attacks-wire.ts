@@ -54,7 +54,8 @@ async function streamsUntilOut(
   const culprit = await arena.meet();
   const sinceMs = performance.now();
 
-  let [sent, refused] = [0, 0];
+  let sent = 0;
+  let refused = 0;
   while (sent < plan.most && culprit.isOpen()) {
     sent++;
     if (!(await writeStream(culprit, plan.protocol, make()))) refused++;
@@ -94,7 +95,8 @@ async function slowRequests(arena: Arena): Promise<AttackResult> {
 async function streamFlood(arena: Arena): Promise<AttackResult> {
   const culprit = await arena.meet();
   const sinceMs = performance.now();
-  let [opened, sent] = [0, 0];
+  let opened = 0;
+  let sent = 0;
 
   // Send in waves: overloading this process would distort the measurement.
   while (sent < FLOOD_STREAMS && culprit.isOpen()) {

@@ -8,7 +8,6 @@ import { deriveKeySeed, publicKeyOf } from '../../node/inputs/community/keys.ts'
 import { signerFromSeed } from '../../node/platform/crypto/ed25519.ts';
 import { loadBatchHasher } from '../../node/platform/miner/native-hash.ts';
 import { createSearcher } from '../../node/platform/miner/search.ts';
-import { toHex } from '../../node/platform/util/bytes.ts';
 import { createRng } from '../../node/platform/util/rng.ts';
 import { createForge, type Forge, type ForgeOptions } from './forge.ts';
 
@@ -69,7 +68,7 @@ describe('the forge', () => {
       expect(last.node).toMatchObject({ height: i, parent: parent.node });
       expect(last.node.work).toBeGreaterThan(parent.node.work);
       const { body } = last.block.signedHeader.header;
-      expect(toHex(last.state.root())).toBe(toHex(body.stateRoot));
+      expect(last.state.root().toHex()).toBe(body.stateRoot.toHex());
     }
   });
 

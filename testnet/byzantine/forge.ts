@@ -91,7 +91,8 @@ export interface ForgeOptions {
 /** Finds a nonce with SHA-256(root(body) || nonce) within the target. Yields to the event loop periodically. */
 async function findNonce(body: HeaderBody, options: ForgeOptions, within = body.target): Promise<Uint8Array> {
   const { searcher, rng, signal } = options;
-  const [bodyRoot, target] = [HeaderBody.hashTreeRoot(body), bytesFromBigint(within, 32)];
+  const bodyRoot = HeaderBody.hashTreeRoot(body);
+  const target = bytesFromBigint(within, 32);
   const nonceStart = bytesFromBigint(BigInt(rng.below(2 ** 32)) << 96n, 32);
 
   for (;;) {

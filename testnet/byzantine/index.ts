@@ -8,7 +8,6 @@ import type { GenesisDocument } from '../../node/chain/protocol/genesis-file.ts'
 import { loadBatchHasher } from '../../node/platform/miner/native-hash.ts';
 import { createSearcher } from '../../node/platform/miner/search.ts';
 import { createNames } from '../../node/platform/p2p/names.ts';
-import { toHex } from '../../node/platform/util/bytes.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { createRng, deriveSeed } from '../../node/platform/util/rng.ts';
 import type { Arena, Attack, AttackReport, AttackResult } from './attack.ts';
@@ -141,7 +140,7 @@ async function createArena(options: ByzantineOptions): Promise<OpenArena> {
   const minerSeed = options.keys.memberSeed ?? null;
   const searcher = createSearcher((await loadBatchHasher()).hashInto);
   const forge = createForge({ document, minerSeed, rng, searcher, signal, now: Date.now });
-  const names = createNames(toHex(blockId(forge.genesisTip.block.signedHeader.header)).slice(0, 16));
+  const names = createNames(blockId(forge.genesisTip.block.signedHeader.header).toHex().slice(0, 16));
   const view = createView(options);
 
   const peers: HostilePeer[] = [];

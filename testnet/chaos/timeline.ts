@@ -74,7 +74,8 @@ function listLanes(observed: Observed): Timeline['lanes'] {
   return Object.keys(samples[0]?.nodes ?? {}).map((name) => {
     const periods: Timeline['lanes'][number]['periods'] = [];
     for (const { chainMs, nodes } of samples) {
-      const [state, last] = [classify(nodes[name]!), periods.at(-1)];
+      const state = classify(nodes[name]!);
+      const last = periods.at(-1);
       if (last) last.untilMs = chainMs;
       if (last?.state !== state) periods.push({ state, fromMs: chainMs, untilMs: chainMs });
     }

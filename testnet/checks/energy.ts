@@ -43,7 +43,8 @@ export function auditTotals(evidence: MarketEvidence): Findings {
 
   const compared = listHomes(evidence).flatMap(({ node, member, read, deliveries }) => {
     const delivered = new Map(deliveries.map((delivery) => [delivery.step, delivery]));
-    let [importWh, exportWh] = [0, 0];
+    let importWh = 0;
+    let exportWh = 0;
 
     const totals = read.flatMap(({ step, ...line }, i) => {
       importWh += line.importWh;

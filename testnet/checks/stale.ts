@@ -76,7 +76,8 @@ export function staleCheck(
   const high = Math.min(maxRate ?? 1, withStart + TOLERANCE);
   const low = maxRate === null ? 0 : Math.max(0, explained - TOLERANCE);
 
-  const [least, most] = [mined - findMostHits(mined, 1 - low), findMostHits(mined, high)];
+  const least = mined - findMostHits(mined, 1 - low);
+  const most = findMostHits(mined, high);
   const percent = (blocks: number) => ((100 * blocks) / mined).toFixed(1);
 
   const detail = `${percent(stale)} % of ${mined}; ${Math.round(propagationMs)} ms propagation predicts ${percent(explained * mined)} %, accepted range ${percent(least)} to ${percent(most)} %`;

@@ -11,7 +11,7 @@ import { genesisFromJson } from '../../node/chain/protocol/genesis-file.ts';
 import { transactionMessage } from '../../node/chain/protocol/signing.ts';
 import { Transaction } from '../../node/chain/protocol/types.ts';
 import { signerFromSeed } from '../../node/platform/crypto/ed25519.ts';
-import { fromHex, toHex } from '../../node/platform/util/bytes.ts';
+import { fromHex } from '../../node/platform/util/bytes.ts';
 import { until } from '../../node/platform/util/testing/until.ts';
 import { build } from '../testing/daemon.ts';
 import { removeNetworkFolder } from '../testing/network-folder.ts';
@@ -117,7 +117,7 @@ async function submitReadings(step: number, count: number): Promise<void> {
     const body = reading(step, account, REGISTER_WH + importWh * count, REGISTER_WH + exportWh * count);
     const meter = signerFromSeed(fromHex(JSON.parse(program.read(`${dir}/keys.json`)).meter)!);
     const signed = { body, signatures: [meter.sign(transactionMessage(root, body))] };
-    await net.node(FIRST).call('tx_submit', { transaction: toHex(encode(Transaction, signed)) });
+    await net.node(FIRST).call('tx_submit', { transaction: encode(Transaction, signed).toHex() });
   }
 }
 

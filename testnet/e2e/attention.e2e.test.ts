@@ -11,7 +11,6 @@ import { buildGenesis, keySeedsOf } from '../../node/inputs/community/genesis.ts
 import { publicKeyOf } from '../../node/inputs/community/keys.ts';
 import { createManifest } from '../../node/inputs/community/manifest.ts';
 import { NodeConfig } from '../../node/inputs/config/node-config.ts';
-import { toHex } from '../../node/platform/util/bytes.ts';
 import { finalBlocks, succeed } from '../operations/testing/rehearsal.ts';
 import { build, type Daemon, startDaemon } from '../testing/daemon.ts';
 import { withWideWindows } from '../testing/edit-genesis.ts';
@@ -51,7 +50,7 @@ function found(): void {
 
   for (const [member, [name, roles]] of Object.entries(FOUNDERS).entries()) {
     const { peer, account, meter } = keySeedsOf(manifest, manifest.nodes[member]!);
-    const regulator = name === 'operator' ? toHex(REGULATOR_SEED) : null;
+    const regulator = name === 'operator' ? REGULATOR_SEED.toHex() : null;
     writeNodeFolder(join(root, name), {
       genesis: genesisFileText(genesis, { development: true }),
       config: NodeConfig.parse({
@@ -67,7 +66,7 @@ function found(): void {
         household: { seed: String(100 + member), sizing: 'point' },
         metering: name === 'meter' ? { port: 0 } : null,
       }),
-      keys: { peer: toHex(peer), account: toHex(account), meter: toHex(meter), oracle: null, regulator },
+      keys: { peer: peer.toHex(), account: account.toHex(), meter: meter.toHex(), oracle: null, regulator },
     });
   }
 }

@@ -8,7 +8,6 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { genesisFromJson } from '../../node/chain/protocol/genesis-file.ts';
 import { Genesis } from '../../node/chain/protocol/types.ts';
 import { readToken } from '../../node/inputs/config/running-file.ts';
-import { toHex } from '../../node/platform/util/bytes.ts';
 import { findBrowser, launchBrowser } from '../testing/browser.ts';
 import { type Daemon, startDaemon, wattmesh } from '../testing/daemon.ts';
 import { removeNetworkFolder } from '../testing/network-folder.ts';
@@ -87,7 +86,7 @@ it('tells its addresses and the root of its genesis', async () => {
   expect(out).toContain(node.address);
 
   const { genesis } = genesisFromJson(readFileSync(join(dir, 'genesis.json'), 'utf8'));
-  expect((await node.call('node_info')).genesisRoot).toBe(toHex(Genesis.hashTreeRoot(genesis)));
+  expect((await node.call('node_info')).genesisRoot).toBe(Genesis.hashTreeRoot(genesis).toHex());
 });
 
 it('market order --wait returns the block that holds the order', async () => {

@@ -10,7 +10,6 @@ import { publicKeyOf } from '../../node/inputs/community/keys.ts';
 import { createManifest } from '../../node/inputs/community/manifest.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { NodeConfig } from '../../node/inputs/config/node-config.ts';
-import { toHex } from '../../node/platform/util/bytes.ts';
 import { until } from '../../node/platform/util/testing/until.ts';
 import { build, type Daemon, startDaemon, wattmesh } from '../testing/daemon.ts';
 import { withWideWindows } from '../testing/edit-genesis.ts';
@@ -65,11 +64,11 @@ function found(): void {
         household: isHub ? null : { seed: String(100 + member), sizing: 'point' },
       }),
       keys: {
-        peer: toHex(peer),
-        account: isHub ? null : toHex(account),
-        meter: isHub ? null : toHex(meter),
+        peer: peer.toHex(),
+        account: isHub ? null : account.toHex(),
+        meter: isHub ? null : meter.toHex(),
         oracle: null,
-        regulator: isHub ? toHex(REGULATOR_SEED) : null,
+        regulator: isHub ? REGULATOR_SEED.toHex() : null,
       },
     });
   }

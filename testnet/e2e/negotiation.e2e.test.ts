@@ -9,7 +9,6 @@ import { genesisFileText, writeNodeFolder } from '../../node/daemon/setup/node-f
 import { buildGenesis, keySeedsOf } from '../../node/inputs/community/genesis.ts';
 import { createManifest, type Manifest } from '../../node/inputs/community/manifest.ts';
 import { NodeConfig } from '../../node/inputs/config/node-config.ts';
-import { toHex } from '../../node/platform/util/bytes.ts';
 import { build, type Daemon, startDaemon, wattmesh } from '../testing/daemon.ts';
 import { removeNetworkFolder } from '../testing/network-folder.ts';
 import { untilChain } from '../testing/until-chain.ts';
@@ -73,7 +72,11 @@ async function start(index: number, given: ReturnType<typeof plan>): Promise<Dae
       strategyFile: index === PATIENT ? STRATEGY : null,
     },
   });
-  const [peer, account, meter] = [keys.peer, keys.account, keys.meter].map(toHex) as [string, string, string];
+  const [peer, account, meter] = [keys.peer, keys.account, keys.meter].map((bytes) => bytes.toHex()) as [
+    string,
+    string,
+    string,
+  ];
   const secrets = { peer, account, meter, oracle: null, regulator: null };
   writeNodeFolder(folderOf(index), { genesis, config, keys: secrets });
   return startDaemon(folderOf(index));

@@ -135,7 +135,8 @@ async function contract(context: Context, given: unknown): ReturnType<World['con
   const { net } = context;
   const example = "contract({ seller: 'n02', buyer: 'n03', energyWh: 400, priceMicroEurPerKwh: 180_000 })";
   const { step = findNextStep(context), ...terms } = parseArgument(Terms, given, example);
-  const [seller, buyer] = [requireHome(context, terms.seller), requireHome(context, terms.buyer)];
+  const seller = requireHome(context, terms.seller);
+  const buyer = requireHome(context, terms.buyer);
 
   // The market clock lags, so the node would still accept a contract that no later block can hold.
   if (step < findNextStep(context)) {

@@ -76,11 +76,9 @@ async function viewNode(address: NodeAddress): Promise<NodeView & { info: Result
       { method: 'net_peers' },
       { method: 'mining_getInfo' },
     ]);
-    const [info, peers, mining] = [
-      unwrapOutcome(answers[0]),
-      unwrapOutcome(answers[1]),
-      unwrapOutcome(answers[2]),
-    ];
+    const info = unwrapOutcome(answers[0]);
+    const peers = unwrapOutcome(answers[1]);
+    const mining = unwrapOutcome(answers[2]);
 
     const up = {
       height: info.height,

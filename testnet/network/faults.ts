@@ -154,7 +154,8 @@ export async function joinSide(testnet: Testnet, name: string, host: string): Pr
   const rules = Object.values(faults.links).flat();
   if (rules.length === 0) return false;
 
-  const [hostId, newId] = [readPeerId(testnet, host), readPeerId(testnet, name)];
+  const hostId = readPeerId(testnet, host);
+  const newId = readPeerId(testnet, name);
   for (const { peers } of rules) if (peers.includes(hostId)) peers.push(newId);
   for (const rule of ['partition', 'topology'] as const)
     setRule(faults, name, rule, findRule(faults, host, rule));

@@ -101,7 +101,8 @@ function listTransactionInvariants(observation: Observation, nodes: readonly Man
   const count = (outcome: TransactionOutcome): number =>
     questions.filter((each) => each.outcome === outcome).length;
 
-  const [finalName, confirmedName] = ['no final transaction is lost', 'no confirmed transaction is lost'];
+  const finalName = 'no final transaction is lost';
+  const confirmedName = 'no confirmed transaction is lost';
   const reverted = accounts?.confirmedLost.length ?? 0;
   const unexplained = accounts?.confirmedLost.filter(
     ({ heights }) => !heights.some((height) => forkedHeights.includes(height)),

@@ -25,7 +25,6 @@ import { pickReadOptions } from '../../node/inputs/feeds/wholesale/options.ts';
 import { writeFileAtomic } from '../../node/platform/files/atomic-write.ts';
 import { makePrivateFolder } from '../../node/platform/files/private-folder.ts';
 import { identityFromSeed } from '../../node/platform/p2p/identity.ts';
-import { toHex } from '../../node/platform/util/bytes.ts';
 import { deriveSeed } from '../../node/platform/util/rng.ts';
 
 /** Number of seed nodes; the other peers are discovered through them. */
@@ -135,16 +134,16 @@ export function buildNodeConfig(
 }
 
 export function deriveNodeKeys(manifest: Manifest, node: ManifestNode): NodeKeys {
-  const hex = (seed: Uint8Array | null) => (seed === null ? null : toHex(seed));
+  const hex = (seed: Uint8Array | null) => (seed === null ? null : seed.toHex());
   const { peer, account, meter, oracle, extraOracles, regulator, feeder } = keySeedsOf(manifest, node);
 
   return NodeKeys.parse({
-    peer: toHex(peer),
+    peer: peer.toHex(),
     account: hex(account),
     meter: hex(meter),
     oracle: hex(oracle),
     regulator: hex(regulator),
-    ...(feeder === null ? {} : { feeder: toHex(feeder) }),
+    ...(feeder === null ? {} : { feeder: feeder.toHex() }),
     ...(extraOracles.length > 0 && { extraOracles: extraOracles.map(hex) }),
   });
 }

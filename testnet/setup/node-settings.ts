@@ -57,7 +57,8 @@ export function overrideSettings(dir: string, name: string, settings: object): v
     );
   }
 
-  const [before, after] = [listFixed(present), listFixed(parsed.data)];
+  const before = listFixed(present);
+  const after = listFixed(parsed.data);
   const changed = Object.keys(before).filter((key) => !isDeepStrictEqual(before[key], after[key]));
   if (changed.length > 0) {
     throw usageError(

@@ -25,7 +25,8 @@ export async function startOpenNode(): Promise<OpenNode> {
   const dir = mkdtempSync(join(tmpdir(), 'wattmesh-open-'));
   await run('init', '--data-dir', dir, '--rpc-port', '0', '--p2p-port', '0');
 
-  const [homePort, brokerPort] = [await freePort(), await freePort()];
+  const homePort = await freePort();
+  const brokerPort = await freePort();
   const path = join(dir, 'node.json');
   const settings = {
     ...JSON.parse(readFileSync(path, 'utf8')),

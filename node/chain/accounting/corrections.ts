@@ -104,10 +104,8 @@ export function listCorrections(
 /** The part of a correction that falls into a span, by steps. The parts of adjacent spans add up exactly. */
 export function partIn(booked: Booked, span: Span): Booked {
   const length = BigInt(booked.untilStep - booked.fromStep);
-  const [fromStep, untilStep] = [
-    Math.max(booked.fromStep, span.fromStep),
-    Math.min(booked.untilStep, span.untilStep),
-  ];
+  const fromStep = Math.max(booked.fromStep, span.fromStep);
+  const untilStep = Math.min(booked.untilStep, span.untilStep);
 
   const upTo = (value: bigint, step: number): bigint => (value * BigInt(step - booked.fromStep)) / length;
   const part = (value: bigint): bigint => upTo(value, untilStep) - upTo(value, fromStep);

@@ -103,7 +103,8 @@ export function buildFinalReadings(
 ): FinalReadings {
   const replace = (i: number, importWh: number, exportWh: number, isSpread = false): StepReading => {
     const { member, bonusBps, penaltyBps } = own[i]!;
-    const [receivedWh, suppliedWh] = [official.received?.[i] ?? null, official.supplied?.[i] ?? null];
+    const receivedWh = official.received?.[i] ?? null;
+    const suppliedWh = official.supplied?.[i] ?? null;
     const isAllocated = receivedWh !== null || suppliedWh !== null;
     const allocation = isAllocated ? { receivedWh: receivedWh ?? 0, suppliedWh: suppliedWh ?? 0 } : undefined;
 

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { toHex } from '../../platform/util/bytes.ts';
 import {
   ask,
   balanceOf,
@@ -46,7 +45,7 @@ function run(member: number): { lines: Line[]; market: TestMarket } {
   const rules = { genesis, member, policyAtClearing: () => genesis.policy, policies: [genesis.policy] };
   const block = (clockMs: number, bodies: readonly TransactionBody[]) => {
     const receipts = market.accept(clockMs, bodies, 0);
-    const tradeIds = receipts.trades.map((trade) => toHex(Trade.hashTreeRoot(trade)));
+    const tradeIds = receipts.trades.map((trade) => Trade.hashTreeRoot(trade).toHex());
     lines.push(...buildTradeLines({ author: 0, receipts, tradeId: (i) => tradeIds[i]! }, rules));
   };
   block(market.startMs(0) - 1, [

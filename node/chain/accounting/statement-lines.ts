@@ -1,6 +1,5 @@
 /** A member's statement lines for one block: each change to the member's account, with its reason. */
 
-import { toHex } from '../../platform/util/bytes.ts';
 import { POSTING_FLOWS, postedNanoEur, referenceHex } from '../market/postings.ts';
 import { calendarMs } from '../market/windows.ts';
 import { AGGREGATOR, FUND, NETWORK_OPERATOR, NOBODY } from '../protocol/accounts.ts';
@@ -146,7 +145,7 @@ export function buildSharingLines(genesis: Genesis, settled: SettlementLine): Li
     tariff: null,
     substituted: (settled.flags & SUBSTITUTED) !== 0,
     corrected: settled.correctedWh > 0,
-    receiptId: toHex(SettlementLine.hashTreeRoot(settled)),
+    receiptId: SettlementLine.hashTreeRoot(settled).toHex(),
   };
   const pooled = (soldWh: number) => ({
     counterparty: AGGREGATOR,
@@ -196,7 +195,7 @@ export function buildPostingLines(
       penaltyNanoEur: kind === 'penalty' ? amount : 0n,
       ...UNMETERED,
       posting: { reference: referenceHex(reference), fromStep, untilStep, importWh, exportWh },
-      receiptId: toHex(RegulatorAction.hashTreeRoot(action)),
+      receiptId: RegulatorAction.hashTreeRoot(action).toHex(),
     });
   });
 }

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { toHex } from '../../platform/util/bytes.ts';
 import { ask, balanceOf, bid, cancel, observation, reading } from '../market/testing/helpers.ts';
 import { decode, encode, transactionId } from '../protocol/codec.ts';
 import { Block, type Transaction } from '../protocol/types.ts';
@@ -34,10 +33,10 @@ describe('buildBody', () => {
     ]);
     expect(refused).toEqual([]);
     const again = executed(executeBody(rules, input, { transactions, isKnown: () => false }));
-    expect(toHex(again.stateRoot)).toBe(toHex(execution.stateRoot));
-    expect(toHex(again.receiptsRoot)).toBe(toHex(execution.receiptsRoot));
-    expect(toHex(again.transactionsRoot)).toBe(toHex(execution.transactionsRoot));
-    expect(toHex(again.minersRoot)).toBe(toHex(execution.minersRoot));
+    expect(again.stateRoot.toHex()).toBe(execution.stateRoot.toHex());
+    expect(again.receiptsRoot.toHex()).toBe(execution.receiptsRoot.toHex());
+    expect(again.transactionsRoot.toHex()).toBe(execution.transactionsRoot.toHex());
+    expect(again.minersRoot.toHex()).toBe(execution.minersRoot.toHex());
   });
 
   it('omits invalid transactions, and reports them', () => {
@@ -68,17 +67,17 @@ describe('buildBody', () => {
   });
 
   it('does not modify the parent state', () => {
-    const before = toHex(genesisState.root());
+    const before = genesisState.root().toHex();
     buildBody(rules, input, [buy(0), sell(1)].map(sign));
     expect(genesisState.orders(0)).toEqual([]);
-    expect(toHex(genesisState.root())).toBe(before);
+    expect(genesisState.root().toHex()).toBe(before);
   });
 });
 
 describe('executeBody', () => {
   it('verifies a signature only if it is not already known', () => {
     const forged = { ...sign(buy(0)), signatures: [new Uint8Array(64).fill(9)] };
-    const id = toHex(transactionId(forged));
+    const id = transactionId(forged).toHex();
     const run = (isKnown: (idHex: string) => boolean) =>
       executeBody(rules, input, { transactions: [forged], isKnown });
     expect(run(() => false)).toMatchObject({ code: 'TX_SIGNATURE' });
@@ -89,7 +88,7 @@ describe('executeBody', () => {
   it('verifies again after the signing key is replaced, and keeps the transaction out of templates', () => {
     const transaction = sign(buy(0));
     const checked = new Map([
-      [toHex(transactionId(transaction)), nameSigners(rules.genesis, genesisState, transaction.body)],
+      [transactionId(transaction).toHex(), nameSigners(rules.genesis, genesisState, transaction.body)],
     ]);
     const isKnown = (id: string, signers: string) => checked.get(id) === signers;
     const run = (parentState: typeof genesisState) =>
@@ -196,13 +195,11 @@ describe('a chain', () => {
     })!;
     const clockMs = marketClockMs(cleared.parent);
     const roots = [5, 6].map((author) =>
-      toHex(
-        buildBody(
-          rules,
-          { parentState: cleared.parentState, clockMs, height: cleared.parent.height + 1, author },
-          [],
-        ).execution.stateRoot,
-      ),
+      buildBody(
+        rules,
+        { parentState: cleared.parentState, clockMs, height: cleared.parent.height + 1, author },
+        [],
+      ).execution.stateRoot.toHex(),
     );
     expect(roots[0]).not.toBe(roots[1]);
   });

@@ -1,6 +1,6 @@
 /** Validates and builds block bodies: limits, order, signatures and roots around the market's `executeBlock`. */
 
-import { equalBytes, toHex } from '../../platform/util/bytes.ts';
+import { equalBytes } from '../../platform/util/bytes.ts';
 import type { BlockInput } from '../market/context.ts';
 import { executeBlock } from '../market/pipeline.ts';
 import { checkSupported } from '../market/upgrade.ts';
@@ -266,7 +266,7 @@ export function checkExecution(block: Block, execution: Execution): Violation | 
     if (!equalBytes(body[name], execution[name])) {
       return violation(
         `BLOCK_${ROOT_CODES[name]}`,
-        `${name} ${toHex(body[name])}, execution gives ${toHex(execution[name])}`,
+        `${name} ${body[name].toHex()}, execution gives ${execution[name].toHex()}`,
       );
     }
   }

@@ -1,6 +1,7 @@
 /** Decides from the headers in a proof file which blocks are final (docs/adr/0040-proofs-of-finality.md). */
 
-import { equalBytes, toHex } from '../../platform/util/bytes.ts';
+import { equalBytes } from '../../platform/util/bytes.ts';
+import { toHex } from '../../platform/util/hex.ts';
 import { accountName } from '../protocol/accounts.ts';
 import { decode } from '../protocol/codec.ts';
 import { decodeSignal } from '../protocol/miner-signal.ts';

@@ -1,7 +1,6 @@
 /** The first block and the state it commits to, both functions of the genesis alone. */
 
 import { digest64 } from '@chainsafe/as-sha256';
-import { toHex } from '../../platform/util/bytes.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { DAY_MS } from '../../platform/util/time.ts';
 import { AUCTION_RULES } from '../market/clearing/auction-rules.ts';
@@ -190,7 +189,7 @@ export function requireGenesis(genesis: GenesisValue, options: { development: bo
 
 /** A duplicate key would give one holder two votes. */
 function hasDuplicates(keys: readonly Uint8Array[]): boolean {
-  return new Set(keys.map(toHex)).size !== keys.length;
+  return new Set(keys.map((key) => key.toHex())).size !== keys.length;
 }
 
 /** Rejects unknown rules, sealed-order windows that do not fit, and an invalid regulator threshold. */

@@ -1,6 +1,6 @@
 /** A header with the branch data that the rules need. */
 
-import { toHex } from '../../platform/util/bytes.ts';
+import { toHex } from '../../platform/util/hex.ts';
 import { blockId } from '../protocol/codec.ts';
 import type { SignedHeader } from '../protocol/types.ts';
 import { workOf } from './target.ts';

@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import { toHex } from '../../platform/util/bytes.ts';
 import { accountSigner } from '../market/testing/helpers.ts';
 import { NO_KEY } from '../protocol/authorities.ts';
 import { decodeSignal, encodeSignal } from '../protocol/miner-signal.ts';
@@ -40,7 +39,7 @@ const second = extend(first, { author: 2, ...adding(11) });
 it('encodes a signal as specified, and finds none in version 5', () => {
   const { conflicts } = adding(10);
   const tag = '776174746d6573682f6d696e65722f31';
-  expect(toHex(conflicts)).toBe(`${tag}${'00'.repeat(32)}${toHex(keyOf(10))}0a${'00'.repeat(9)}`);
+  expect(conflicts.toHex()).toBe(`${tag}${'00'.repeat(32)}${keyOf(10).toHex()}0a${'00'.repeat(9)}`);
   expect(decodeSignal({ version: 5, conflicts })).toBeNull();
 });
 

@@ -1,6 +1,5 @@
 /** Determines the signatures that a transaction needs. */
 
-import { toHex } from '../../platform/util/bytes.ts';
 import { NETWORK_OPERATOR } from '../protocol/accounts.ts';
 import { authoritiesOf, oracleKey } from '../protocol/authorities.ts';
 import { kindOf, payloadOf } from '../protocol/codec.ts';
@@ -24,7 +23,7 @@ const names = new WeakMap<Uint8Array, string>();
 function formatKey(key: Uint8Array): string {
   let name = names.get(key);
   if (name === undefined) {
-    name = `1/${toHex(key)}`;
+    name = `1/${key.toHex()}`;
     names.set(key, name);
   }
   return name;

@@ -3,7 +3,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { Type } from '@chainsafe/ssz';
 import { expect, it } from 'vitest';
-import { toHex } from '../../platform/util/bytes.ts';
 import { flatTariff, runSteps } from '../market/sharing/testing/community.ts';
 import { ask, contract, createTestMarket, decree, EUR, testVerifier } from '../market/testing/helpers.ts';
 import { upgradeFileBody } from '../market/upgrade.ts';
@@ -51,8 +50,8 @@ const local = {
 function vector<V>(type: Type<V>, value: V) {
   return {
     value: type.toJson(value),
-    bytes: toHex(type.serialize(value)),
-    root: toHex(type.hashTreeRoot(value)),
+    bytes: type.serialize(value).toHex(),
+    root: type.hashTreeRoot(value).toHex(),
   };
 }
 

@@ -2,7 +2,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { Type } from '@chainsafe/ssz';
 import { expect, it } from 'vitest';
-import { toHex } from '../../platform/util/bytes.ts';
 import { flatTariff, runSteps } from '../market/sharing/testing/community.ts';
 import { decree, EUR, observation } from '../market/testing/helpers.ts';
 import { asciiBytes } from '../protocol/locale.ts';
@@ -44,8 +43,8 @@ const { genesis, state, receipts } = runSteps(steps, { version: 7, policy: { tar
 function vector<V>(type: Type<V>, value: V) {
   return {
     value: type.toJson(value),
-    bytes: toHex(type.serialize(value)),
-    root: toHex(type.hashTreeRoot(value)),
+    bytes: type.serialize(value).toHex(),
+    root: type.hashTreeRoot(value).toHex(),
   };
 }
 

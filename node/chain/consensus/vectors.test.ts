@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { bytesFromBigint, fromHex, toHex } from '../../platform/util/bytes.ts';
+import { bytesFromBigint, fromHex } from '../../platform/util/bytes.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { emptyReceipts } from '../market/context.ts';
 import { createTestGenesis, testSigner } from '../market/testing/helpers.ts';
@@ -256,44 +256,44 @@ function makeVectors(): Record<string, unknown> {
   const genesisHeader = block.signedHeader.header;
   return {
     header: [header, genesisHeader].map((each) => ({
-      genesisRoot: toHex(root),
+      genesisRoot: root.toHex(),
       header: Header.toJson(each),
-      bytes: toHex(encode(Header, each)),
-      bodyRoot: toHex(HeaderBody.hashTreeRoot(each.body)),
-      blockId: toHex(blockId(each)),
-      signingMessage: toHex(headerMessage(root, each)),
+      bytes: encode(Header, each).toHex(),
+      bodyRoot: HeaderBody.hashTreeRoot(each.body).toHex(),
+      blockId: blockId(each).toHex(),
+      signingMessage: headerMessage(root, each).toHex(),
     })),
     'signed-header': {
       signedHeader: SignedHeader.toJson(signedHeader),
-      publicKey: toHex(testSigner('account-9').publicKey),
-      bytes: toHex(encode(SignedHeader, signedHeader)),
+      publicKey: testSigner('account-9').publicKey.toHex(),
+      bytes: encode(SignedHeader, signedHeader).toHex(),
     },
     transactions: bodies().map((body) => {
       const message = transactionMessage(root, body);
       const transaction = { body, signatures: [testSigner('vector').sign(message)] };
       return {
         kind: kindOf(body),
-        genesisRoot: toHex(root),
-        publicKey: toHex(testSigner('vector').publicKey),
+        genesisRoot: root.toHex(),
+        publicKey: testSigner('vector').publicKey.toHex(),
         transaction: Transaction.toJson(transaction),
-        signingMessage: toHex(message),
-        bytes: toHex(encode(Transaction, transaction)),
-        id: toHex(transactionId(transaction)),
+        signingMessage: message.toHex(),
+        bytes: encode(Transaction, transaction).toHex(),
+        id: transactionId(transaction).toHex(),
       };
     }),
     receipts: [emptyReceipts(), receipts].map((value) => ({
       receipts: Receipts.toJson(value),
-      bytes: toHex(encode(Receipts, value)),
-      receiptsRoot: toHex(Receipts.hashTreeRoot(value)),
+      bytes: encode(Receipts, value).toHex(),
+      receiptsRoot: Receipts.hashTreeRoot(value).toHex(),
     })),
     genesis: {
       document: JSON.parse(genesisToJson({ genesis, nonce: genesisHeader.nonce })),
-      bytes: toHex(encode(Genesis, genesis)),
-      genesisRoot: toHex(root),
-      emptyStateRoot: toHex(State.hashTreeRoot(State.defaultValue())),
-      stateRoot: toHex(state.root()),
-      minersRoot: toHex(state.minersRoot()),
-      blockId: toHex(blockId(genesisHeader)),
+      bytes: encode(Genesis, genesis).toHex(),
+      genesisRoot: root.toHex(),
+      emptyStateRoot: State.hashTreeRoot(State.defaultValue()).toHex(),
+      stateRoot: state.root().toHex(),
+      minersRoot: state.minersRoot().toHex(),
+      blockId: blockId(genesisHeader).toHex(),
     },
     retarget: [retargets(2000, waves), retargets(5000, fast)],
     'market-clock': clocks(),
@@ -341,7 +341,7 @@ describe('golden vectors', () => {
       );
       leaves.push(treeRoot(leavesOf(90, 4)));
       while (leaves.length < 16) leaves.push(new Uint8Array(32));
-      expect(toHex(treeRoot(leaves))).toBe(vector.bodyRoot);
+      expect(treeRoot(leaves).toHex()).toBe(vector.bodyRoot);
       expect(sha(treeRoot(leaves), bytes.subarray(at)).toString('hex')).toBe(vector.blockId);
       const tag = Buffer.from('wattmesh/header/1'.padEnd(32, '\0'), 'latin1').toString('hex');
       expect(vector.signingMessage).toBe(tag + vector.genesisRoot + vector.blockId);
@@ -355,8 +355,8 @@ describe('golden vectors', () => {
       kinds.add(kindOf(transaction.body));
       expect(kindOf(transaction.body)).toBe(vector.kind);
       expect(Transaction.toJson(transaction)).toEqual(vector.transaction);
-      expect(toHex(transactionId(transaction))).toBe(vector.id);
-      expect(toHex(transactionMessage(fromHex(vector.genesisRoot)!, transaction.body))).toBe(
+      expect(transactionId(transaction).toHex()).toBe(vector.id);
+      expect(transactionMessage(fromHex(vector.genesisRoot)!, transaction.body).toHex()).toBe(
         vector.signingMessage,
       );
     }
@@ -364,19 +364,19 @@ describe('golden vectors', () => {
     for (const vector of stored('receipts')) {
       const value = decode(Receipts, fromHex(vector.bytes)!)!;
       expect(Receipts.fromJson(vector.receipts)).toEqual(value);
-      expect(toHex(Receipts.hashTreeRoot(value))).toBe(vector.receiptsRoot);
+      expect(Receipts.hashTreeRoot(value).toHex()).toBe(vector.receiptsRoot);
     }
   });
 
   it('of the genesis lead from the stored document to the block at height 0', () => {
     const vector = stored('genesis');
     const document = genesisFromJson(JSON.stringify(vector.document));
-    expect(toHex(encode(Genesis, document.genesis))).toBe(vector.bytes);
+    expect(encode(Genesis, document.genesis).toHex()).toBe(vector.bytes);
     const state = createGenesisState(document.genesis);
     const block = createGenesisBlock(document.genesis, state, document.nonce);
-    expect(toHex(blockId(block.signedHeader.header))).toBe(vector.blockId);
+    expect(blockId(block.signedHeader.header).toHex()).toBe(vector.blockId);
     expect(vector.blockId.startsWith('000')).toBe(true);
-    expect(toHex(block.signedHeader.header.body.parent)).toBe(vector.genesisRoot);
+    expect(block.signedHeader.header.body.parent.toHex()).toBe(vector.genesisRoot);
     expect(() => createGenesisBlock(document.genesis, state, bytesOf(1))).toThrow(
       expect.objectContaining({ code: 'GENESIS_NONCE' }),
     );

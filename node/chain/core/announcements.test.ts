@@ -1,6 +1,5 @@
 /** Blocks announced over gossip by their transaction ids. */
 import { describe, expect, it } from 'vitest';
-import { toHex } from '../../platform/util/bytes.ts';
 import { mineBlock, signTransaction } from '../consensus/testing/helpers.ts';
 import { bid } from '../market/testing/helpers.ts';
 import { announce, BlockAnnouncement } from '../protocol/announcement.ts';
@@ -42,7 +41,7 @@ describe('an announced block', () => {
     victim.step({ type: 'peerUp', peer: 'alice' });
     expect(tell([1, 2], 'alice')).toMatchObject({ verdict: undefined, penalties: [] });
     const asked = decode(BlocksRequest, victim.asked('alice', 'blocks')!.bytes)!;
-    expect(asked.map(toHex)).toEqual([mined.node.idHex]);
+    expect(asked.map((id) => id.toHex())).toEqual([mined.node.idHex]);
     expect(verdictsOf(give('alice'))).toEqual([['alice', 'accept']]);
     expect(victim.core.chain.tip().idHex).toBe(mined.node.idHex);
     expect(victim.core.sizes().incompleteBlocks).toBe(0);

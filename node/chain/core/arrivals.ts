@@ -1,5 +1,4 @@
 /** Reports the blocks that a full or light core receives, if its host has asked for that. */
-import { toHex } from '../../platform/util/bytes.ts';
 import { blockId } from '../protocol/codec.ts';
 import type { SignedHeader } from '../protocol/types.ts';
 import type { Effect } from './events.ts';
@@ -19,6 +18,6 @@ export function reportBlock(
 ): void {
   if (!reportsArrivals) return;
 
-  const block = { kind: 'block', id: toHex(blockId(header)), height: header.body.height } as const;
+  const block = { kind: 'block', id: blockId(header).toHex(), height: header.body.height } as const;
   effects.push({ type: 'received', arrival: { ...block, ...source, ...judgement } });
 }

@@ -1,6 +1,6 @@
 /** Handles blocks from peers: gossiped, synced, and deferred because of a future timestamp. */
 
-import { equalBytes, toHex } from '../../platform/util/bytes.ts';
+import { equalBytes } from '../../platform/util/bytes.ts';
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import { violation } from '../market/violation.ts';
 import { announce, BlockAnnouncement, reconstructBlock } from '../protocol/announcement.ts';
@@ -65,7 +65,7 @@ function addBlock(
   const { chain, sync, futureBlocks } = machine;
   const { signedHeader } = announcement;
   const { parent: parentId, author } = signedHeader.header.body;
-  const parent = chain.node(toHex(parentId));
+  const parent = chain.node(parentId.toHex());
   const hasSibling = parent !== undefined && chain.hasChildBy(parent, author);
 
   const result = addHeader(machine, signedHeader);
@@ -132,7 +132,7 @@ function addHeader(machine: Machine, signed: SignedHeader): HeaderResult {
 /** Holds an announcement with missing transactions until its body arrives; evicts the oldest first. */
 function keepIncomplete(machine: Machine, incomplete: IncompleteAnnouncement): void {
   const { incompleteBlocks, limits } = machine;
-  incompleteBlocks.set(toHex(blockId(incomplete.announcement.signedHeader.header)), incomplete);
+  incompleteBlocks.set(blockId(incomplete.announcement.signedHeader.header).toHex(), incomplete);
   if (incompleteBlocks.size <= limits.incompleteBlocks) return;
 
   const [idHex, oldest] = incompleteBlocks.entries().next().value!;
@@ -188,7 +188,7 @@ export function onBlocksAnswer(
   answer: { peer: string; blocks: Block[]; asked: string[] },
 ): void {
   const { peer, blocks, asked } = answer;
-  if (blocks.some((block, i) => toHex(blockId(block.signedHeader.header)) !== asked[i])) {
+  if (blocks.some((block, i) => blockId(block.signedHeader.header).toHex() !== asked[i])) {
     machine.sync.recordFailure(peer);
     return penalise(machine, peer, PENALTY.major, violation('PEER_BLOCKS', 'peer sent unrequested blocks'));
   }
@@ -212,7 +212,7 @@ export function onDamaged(machine: Machine, height: number): void {
 
 /** Passes the replacement of a damaged block to the host. Returns false if the block replaces none. */
 function repairBlock(machine: Machine, block: Block): boolean {
-  const node = machine.repairs.get(toHex(blockId(block.signedHeader.header)));
+  const node = machine.repairs.get(blockId(block.signedHeader.header).toHex());
   if (node === undefined) return false;
   if (!equalBytes(transactionsRoot(block.transactions), node.signed.header.body.transactionsRoot))
     return false;
@@ -246,7 +246,7 @@ export function onHeadersAnswer(
       break;
     }
     // A block named in the locator may have been pruned since the request.
-    if (result.outcome === 'orphan' && !asked.includes(toHex(signed.header.body.parent))) {
+    if (result.outcome === 'orphan' && !asked.includes(signed.header.body.parent.toHex())) {
       penalise(
         machine,
         peer,

@@ -1,6 +1,5 @@
 /** One node against peers that break the rules: how it scores them, and that its state is unchanged. */
 import { describe, expect, it } from 'vitest';
-import { toHex } from '../../platform/util/bytes.ts';
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import { mineBlock, mineHeader, signTransaction } from '../consensus/testing/helpers.ts';
 import { bid } from '../market/testing/helpers.ts';
@@ -169,7 +168,7 @@ describe('responses to requests', () => {
     expect(penaltiesOf(effects)).toEqual([{ peer: 'mallory', points: 50, code: 'PEER_BLOCKS' }]);
     expect(effects.filter((e) => e.type === 'request' && e.protocol === 'blocks')).toEqual([]);
     victim.meet('alice', trunk[9]!.node);
-    const wanted = decode(BlocksRequest, victim.asked('alice', 'blocks')!.bytes)!.map(toHex);
+    const wanted = decode(BlocksRequest, victim.asked('alice', 'blocks')!.bytes)!.map((id) => id.toHex());
     expect(wanted).toEqual(trunk.slice(0, 10).map(({ node }) => node.idHex));
     victim.answer(
       'alice',

@@ -1,6 +1,5 @@
 /** The recovery checkpoints that this node's operator has accepted, by block id. */
 
-import { toHex } from '../../platform/util/bytes.ts';
 import { decodeSignal } from '../protocol/miner-signal.ts';
 import type { SignedHeader } from '../protocol/types.ts';
 
@@ -21,7 +20,7 @@ export interface Checkpoints {
 
 function readCheckpoint({ header }: SignedHeader): string | null {
   const signal = decodeSignal(header.body);
-  return signal?.kind === 'recovery' ? toHex(signal.checkpoint) : null;
+  return signal?.kind === 'recovery' ? signal.checkpoint.toHex() : null;
 }
 
 export function createCheckpoints(): Checkpoints {
@@ -29,8 +28,8 @@ export function createCheckpoints(): Checkpoints {
   let refused: string | null = null;
 
   return {
-    accept: (id) => void accepted.add(toHex(id)),
-    has: (id) => accepted.has(toHex(id)),
+    accept: (id) => void accepted.add(id.toHex()),
+    has: (id) => accepted.has(id.toHex()),
     restore(signed) {
       const idHex = readCheckpoint(signed);
       if (idHex !== null) accepted.add(idHex);

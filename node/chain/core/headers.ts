@@ -1,6 +1,6 @@
 /** Admission of headers to the block tree. */
 
-import { equalBytes, toHex } from '../../platform/util/bytes.ts';
+import { equalBytes } from '../../platform/util/bytes.ts';
 import { type ChainRules, checkHeader, latestTimestampMs } from '../consensus/header.ts';
 import { ancestorAt, findCommonAncestor, type HeaderNode, linkHeader } from '../consensus/header-chain.ts';
 import { type Violation, violation } from '../market/violation.ts';
@@ -152,7 +152,7 @@ export function pinWitness(tree: BlockTree, headers: readonly SignedHeader[]): v
 }
 
 function findHeader(tree: BlockTree, height: number, id: Uint8Array): HeaderNode | undefined {
-  const held = tree.nodes.get(toHex(id));
+  const held = tree.nodes.get(id.toHex());
   if (held !== undefined) return held;
 
   const archived = height < rootOf(tree).height ? mainAt(tree, height) : null;

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { toHex } from '../../platform/util/bytes.ts';
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import { fakeBranch, fakeNode } from '../consensus/testing/helpers.ts';
 import { MAX_FOLLOWED } from '../protocol/follow-wire.ts';
@@ -53,6 +52,6 @@ describe('requesting headers from a peer', () => {
     expect(chooseRequestStart(own, beside)).toBe(own.bestHeader());
     own.nodes.set(beside.idHex, beside);
     expect(chooseRequestStart(own, beside)).toBe(beside);
-    expect(toHex(buildLocator(own, beside)[0]!)).toBe(beside.idHex);
+    expect(buildLocator(own, beside)[0]!.toHex()).toBe(beside.idHex);
   });
 });

@@ -1,6 +1,6 @@
 /** What a miner declares about its own blocks on other branches (docs/adr/0053-dead-branches.md). */
 
-import { equalBytes, toHex } from '../../platform/util/bytes.ts';
+import { equalBytes } from '../../platform/util/bytes.ts';
 import { encodeConflicts, type SignedAgainst, VOTE_WINDOW } from '../consensus/conflicts.ts';
 import { finalityOf } from '../consensus/finality.ts';
 import { mayHideLargerQuorum } from '../consensus/finality-proof.ts';
@@ -29,7 +29,7 @@ export interface OwnBlock extends BlockLink {
 /** Notes where an own block's branch leaves the main chain. Call it before the tree prunes that branch. */
 export function traceBranch(chain: Chain, own: OwnBlock): OwnBlock {
   const { parent, branchStart } = own;
-  const held = chain.node(toHex(parent)) ?? (branchStart && chain.node(toHex(branchStart.parent)));
+  const held = chain.node(parent.toHex()) ?? (branchStart && chain.node(branchStart.parent.toHex()));
   if (held === undefined) return own;
 
   const first = ifReadable(() => ancestorAt(held, findCommonAncestor(chain.tip(), held).height + 1));
@@ -88,7 +88,7 @@ export function declareConflicts(chain: Chain, ownBlocks: Iterable<OwnBlock>): U
     const held = chain.mainChainAt(height);
     if (held !== null && equalBytes(held.id, id)) continue;
 
-    const left = chain.node(toHex(parent));
+    const left = chain.node(parent.toHex());
     const after = left === undefined ? null : findCommonAncestor(tip, left).height;
     const isDead =
       after === null

@@ -37,7 +37,8 @@ export function persist(machine: Persister, { connected = [], stored, own, stage
   chain.raiseBase(baseHeight);
   for (const [idHex, { height }] of machine.repairs) if (height <= baseHeight) machine.repairs.delete(idHex);
 
-  const [tip, final] = [own?.node ?? chain.tip(), chain.final()];
+  const tip = own?.node ?? chain.tip();
+  const final = chain.final();
   const batch = machine.nextBatch++;
   chain.persisting(batch);
 

@@ -1,6 +1,5 @@
 /** The conflicts that a miner declares, and the signing records that it may prune. */
 import { describe, expect, it } from 'vitest';
-import { toHex } from '../../platform/util/bytes.ts';
 import { votesFor } from '../consensus/conflicts.ts';
 import { finalityOf, quorumOf } from '../consensus/finality.ts';
 import { ancestorAt, type HeaderNode, linkHeader } from '../consensus/header-chain.ts';
@@ -145,8 +144,8 @@ it('forgets own blocks below the reorganisation depth', () => {
     height,
   }));
   const producer = createProducer(chain, identity, { ownBlocks });
-  expect(producer.pruneGuards(final).map(toHex)).toEqual(
-    ownBlocks.slice(0, 2).map(({ parent }) => toHex(parent)),
+  expect(producer.pruneGuards(final).map((bytes) => bytes.toHex())).toEqual(
+    ownBlocks.slice(0, 2).map(({ parent }) => parent.toHex()),
   );
   expect(producer.pruneGuards(final)).toEqual([]);
 });

@@ -1,6 +1,5 @@
 /** Block production: templates on the tip, at most one signed block per parent. */
 
-import { toHex } from '../../platform/util/bytes.ts';
 import { buildBody, type Execution, type KnownSignatures } from '../consensus/apply-block.ts';
 import { earliestAuthorMs } from '../consensus/author-spacing.ts';
 import { type ChainRules, earliestTimestampMs, targetAfter } from '../consensus/header.ts';
@@ -77,7 +76,7 @@ export function createProducer(
   limits: CoreLimits = DEFAULT_LIMITS,
 ): Producer {
   const { rules } = chain;
-  const authored = new Map(ownBlocks.map((own) => [toHex(own.parent), own]));
+  const authored = new Map(ownBlocks.map((own) => [own.parent.toHex(), own]));
   let job: Job | null = null;
   let version = -1;
   let builtMonoMs = Number.NEGATIVE_INFINITY;

@@ -1,6 +1,5 @@
 /** Responses to peers' requests. */
 
-import { toHex } from '../../platform/util/bytes.ts';
 import { ancestorAt, type HeaderNode } from '../consensus/header-chain.ts';
 import { decode, encodeShared } from '../protocol/codec.ts';
 import type { SignedHeader } from '../protocol/types.ts';
@@ -38,7 +37,7 @@ export function answerRequest(
       const asked = decode(SnapshotRequest, request.bytes);
       if (asked === null) return { type: 'respond', requestId, bytes: null };
 
-      const node = chain.node(toHex(asked.blockId));
+      const node = chain.node(asked.blockId.toHex());
       if (node === undefined) {
         return {
           type: 'respond',
@@ -74,7 +73,7 @@ function selectHeaders(chain: Chain, { locator, limit }: HeadersRequest): Signed
 /** Height of the first locator entry that lies on the branch of `top`. */
 function findCommonHeight(chain: Chain, top: HeaderNode, locator: readonly Uint8Array[]): number {
   for (const id of locator) {
-    const node = chain.node(toHex(id));
+    const node = chain.node(id.toHex());
     if (node !== undefined && ancestorAt(top, node.height) === node) return node.height;
   }
   return 0;
@@ -99,7 +98,7 @@ function listBlocks(
 ): Extract<Effect, { type: 'respondBlocks' }>['blocks'] {
   const blocks: Extract<Effect, { type: 'respondBlocks' }>['blocks'] = [];
   for (const id of ids) {
-    const idHex = toHex(id);
+    const idHex = id.toHex();
     const node = chain.node(idHex);
     if (node === undefined || node.height <= chain.baseHeight()) break;
 

@@ -1,6 +1,5 @@
 /** Decides which statuses, headers, bodies and snapshots to request from which peer. */
 
-import { toHex } from '../../platform/util/bytes.ts';
 import type { Rng } from '../../platform/util/rng.ts';
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import { encode } from '../protocol/codec.ts';
@@ -209,7 +208,7 @@ function requestHeaders(sync: SyncState): readonly OutgoingRequest[] {
   const justified = chain.justifiedHeight(chain.headerWitness());
   const isAhead = ({ status }: PeerState): boolean => {
     if (status === null || (status.work <= best.work && status.justifiedHeight <= justified)) return false;
-    const tip = chain.node(toHex(status.tipId));
+    const tip = chain.node(status.tipId.toHex());
     // Even if its tip is known, the peer may have a witness that this node lacks.
     return tip === undefined || status.justifiedHeight > Math.max(justified, chain.justifiedHeight(tip));
   };
@@ -278,7 +277,7 @@ function requestHeadersFrom(sync: SyncState, peer: PeerState): OutgoingRequest {
   const locator = buildLocator(chain, chooseRequestStart(chain, peer.shown));
   return trackRequest(sync, peer, 'headers', {
     bytes: encode(HeadersRequest, { locator, limit: count === MAX_HEADERS ? LIMIT_WITH_WITNESS : count }),
-    ids: locator.map(toHex),
+    ids: locator.map((id) => id.toHex()),
     expectedBytes: Math.min(lacking, count) * HEADER_BYTES,
   });
 }

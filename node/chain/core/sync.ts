@@ -19,7 +19,7 @@
  * messages are in docs/protocol.md, section 15.2, and the reasons in docs/adr/0056-sync-status.md.
  */
 
-import { equalBytes, toHex } from '../../platform/util/bytes.ts';
+import { equalBytes } from '../../platform/util/bytes.ts';
 import type { Rng } from '../../platform/util/rng.ts';
 import type { HeaderNode } from '../consensus/header-chain.ts';
 import type { Status } from '../protocol/wire.ts';
@@ -132,7 +132,7 @@ function judgeAnswer(sync: SyncState, peer: PeerState, answer: Answer): void {
 
   if (protocol === 'headers') peer.isDeferred = false;
   if (answer.kind === 'headers' && answer.headers.length > 0) {
-    peer.isForked = toHex(answer.headers[0]!.header.body.parent) !== answer.asked[0];
+    peer.isForked = answer.headers[0]!.header.body.parent.toHex() !== answer.asked[0];
   }
   if (answer.kind === 'failed' && protocol === 'blocks') sync.sizes.lowerBlockCount();
 

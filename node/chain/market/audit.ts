@@ -35,7 +35,8 @@ export function audit(
 
   for (const { member, standing, suspend } of decisions) {
     const { rewardCount, penaltyCount, bonusBps, penaltyBps, brokenSteps, suspendedUntilStep } = standing;
-    const [p2pSteps, gridSteps] = [rewardCount, penaltyCount];
+    const p2pSteps = rewardCount;
+    const gridSteps = penaltyCount;
     context.ledger.change(member, { p2pSteps, gridSteps, bonusBps, penaltyBps, brokenSteps });
     if (!suspend) continue;
 

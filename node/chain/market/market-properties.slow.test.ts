@@ -1,6 +1,5 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { toHex } from '../../platform/util/bytes.ts';
 import { AGGREGATOR, FUND, NETWORK_OPERATOR, TREASURY } from '../protocol/accounts.ts';
 import { compareTransactions } from '../protocol/codec.ts';
 import { type Receipts, TRADE_KINDS } from '../protocol/receipts.ts';
@@ -167,11 +166,11 @@ function run(given: Scenario, pick: (count: number) => number, rules = FIRST_RUL
  */
 function rootOf(market: TestMarket, { referencePrice }: Scenario): string {
   const state = market.state();
-  if (referencePrice === 1) return toHex(state.root());
+  if (referencePrice === 1) return state.root().toHex();
   const value = State.deserialize(state.serialize());
   const { pricesMicroEurPerKwh, errorsBps } = State.defaultValue().prediction;
   const prediction = { ...value.prediction, pricesMicroEurPerKwh, errorsBps };
-  return toHex(State.hashTreeRoot({ ...value, prediction }));
+  return State.hashTreeRoot({ ...value, prediction }).toHex();
 }
 
 /** A book with a single fill has no tie to break. */

@@ -1,6 +1,5 @@
 /** Compact block announcements for gossip: transactions that peers already hold are not sent again. */
 import { ContainerType, ListCompositeType, type ValueOf } from '@chainsafe/ssz';
-import { toHex } from '../../platform/util/bytes.ts';
 import { compareTransactions, transactionId } from './codec.ts';
 import {
   type Block,
@@ -55,7 +54,7 @@ export function reconstructBlock(
   const { signedHeader, knownIds, transactions } = announcement;
   const all = [...transactions];
   for (const id of knownIds) {
-    const found = find(toHex(id));
+    const found = find(id.toHex());
     if (found === undefined) return null;
     all.push(found);
   }

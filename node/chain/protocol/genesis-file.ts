@@ -1,5 +1,5 @@
 /** The genesis as a human-readable JSON document, held by every node of a chain. */
-import { fromHex, toHex } from '../../platform/util/bytes.ts';
+import { fromHex } from '../../platform/util/bytes.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { Genesis, type Genesis as GenesisValue } from './types.ts';
 
@@ -10,7 +10,7 @@ export interface GenesisDocument {
 }
 
 export function genesisToJson(document: GenesisDocument): string {
-  return `${JSON.stringify({ genesis: Genesis.toJson(document.genesis), nonce: toHex(document.nonce) }, null, 2)}\n`;
+  return `${JSON.stringify({ genesis: Genesis.toJson(document.genesis), nonce: document.nonce.toHex() }, null, 2)}\n`;
 }
 
 /** Throws WattmeshError GENESIS_FILE for anything that is not a genesis document. */

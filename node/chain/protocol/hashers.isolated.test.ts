@@ -2,7 +2,6 @@ import { type Hasher, hasher as installed, setHasher } from '@chainsafe/persiste
 import { hasher as asSha256 } from '@chainsafe/persistent-merkle-tree/hasher/as-sha256';
 import { hasher as noble } from '@chainsafe/persistent-merkle-tree/hasher/noble';
 import { afterAll, describe, expect, it } from 'vitest';
-import { toHex } from '../../platform/util/bytes.ts';
 import { createBody } from './codec.ts';
 import { Receipts, Trade } from './receipts.ts';
 import { Account, State } from './state.ts';
@@ -42,12 +41,12 @@ function roots(): Record<string, string> {
   }));
   const trades = Array.from({ length: 53 }, (_, i) => ({ ...Trade.defaultValue(), sequence: i }));
   return {
-    before: toHex(before),
-    forked: toHex(fork.root()),
-    again: toHex(deserializeState(fork.serialize())!.root()),
-    header: toHex(Header.hashTreeRoot({ ...Header.defaultValue(), nonce: new Uint8Array(32).fill(5) })),
-    transactions: toHex(Transactions.hashTreeRoot(transactions)),
-    receipts: toHex(Receipts.hashTreeRoot({ ...Receipts.defaultValue(), trades })),
+    before: before.toHex(),
+    forked: fork.root().toHex(),
+    again: deserializeState(fork.serialize())!.root().toHex(),
+    header: Header.hashTreeRoot({ ...Header.defaultValue(), nonce: new Uint8Array(32).fill(5) }).toHex(),
+    transactions: Transactions.hashTreeRoot(transactions).toHex(),
+    receipts: Receipts.hashTreeRoot({ ...Receipts.defaultValue(), trades }).toHex(),
   };
 }
 

@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { installHasher } from '../../platform/crypto/hasher.ts';
-import { equalBytes, toHex } from '../../platform/util/bytes.ts';
+import { equalBytes } from '../../platform/util/bytes.ts';
 import { isBelowTarget } from '../consensus/target.ts';
 import { createTestChain, mineBlock, signTransaction } from '../consensus/testing/helpers.ts';
 import { ask, balanceOf, bid, decree, reading, testVerifier } from '../market/testing/helpers.ts';
@@ -190,7 +190,7 @@ describe('a proof file', () => {
     const [trade, transaction, settlement, action, balance, fund, policy] = facts;
     expect(trade!.value).toEqual(traded.execution.receipts.trades[0]);
     expect(equalBytes(trade!.blockId, traded.node.id)).toBe(true);
-    expect(toHex(transaction!.root)).toBe(toHex(transactionId(blocks[0]!.block.transactions[1]!)));
+    expect(transaction!.root.toHex()).toBe(transactionId(blocks[0]!.block.transactions[1]!).toHex());
     expect(settlement!.value).toMatchObject({ step: 0, member: 3, importWh: 300 });
     expect(action!.value).toMatchObject({ member: 4, untilStep: 3 });
     expect(balance).toMatchObject({ index: 3, height: settled.node.height });
@@ -310,7 +310,7 @@ describe('a proof file', () => {
     const tip = above.at(-1)!.node.id;
     const file = fileOf([trade!], above, tip);
     expect(above.length).toBeGreaterThan(3);
-    expect(toHex(proven(file).tip!)).toBe(toHex(tip));
+    expect(proven(file).tip!.toHex()).toBe(tip.toHex());
     expect(proven(file).headers.map(({ height }) => height)).toEqual(above.map(({ node }) => node.height));
     const gap = { ...file, headers: file.headers.filter((_, i) => i !== 1) };
     expect(check(gap)).toMatchObject({ ok: false, check: 'chain', where: 'headers[1].height' });

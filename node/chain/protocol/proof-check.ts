@@ -1,5 +1,6 @@
 /** Verifies a proof file from its headers alone: signatures, proof of work and every Merkle branch. */
-import { concatBytes, equalBytes, toHex } from '../../platform/util/bytes.ts';
+import { concatBytes, equalBytes } from '../../platform/util/bytes.ts';
+import { toHex } from '../../platform/util/hex.ts';
 import { accountName, SYSTEM_ACCOUNT_BASE } from './accounts.ts';
 import { blockId, decode } from './codec.ts';
 import { decodeSignal } from './miner-signal.ts';

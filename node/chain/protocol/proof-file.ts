@@ -2,7 +2,8 @@
  * A proof file, verifiable without a node: the genesis root, the authors' keys proven under it, signed headers, and a
  * Merkle branch per proven value. The text is canonical, so any changed byte is detected.
  */
-import { concatBytes, fromHex, toHex } from '../../platform/util/bytes.ts';
+import { concatBytes, fromHex } from '../../platform/util/bytes.ts';
+import { toHex } from '../../platform/util/hex.ts';
 import { PROOF_SUBJECTS, type ProofSubject } from './proof-subjects.ts';
 
 export const PROOF_FORMAT = 'wattmesh-proof/1';

@@ -1,6 +1,6 @@
 import { createPublicKey, generateKeyPairSync, type KeyObject, sign, verify } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { bigintFromBytes, bytesFromBigint, fromHex, toHex } from '../../platform/util/bytes.ts';
+import { bigintFromBytes, bytesFromBigint, fromHex } from '../../platform/util/bytes.ts';
 import { createBody } from './codec.ts';
 import {
   headerMessage,
@@ -61,7 +61,7 @@ describe('verifySignature', () => {
     for (const point of small) {
       const signature = good.slice();
       signature.set(point);
-      expect(verifySignature(credulous, { publicKey, message, signature }), toHex(point)).toBe(false);
+      expect(verifySignature(credulous, { publicKey, message, signature }), point.toHex()).toBe(false);
     }
   });
 
@@ -93,9 +93,9 @@ describe('verifySignature', () => {
       const text = Uint8Array.of(i);
       const signature = Buffer.from(signed(text));
       signs.add(signature[31]! >> 7);
-      const before = toHex(signature);
+      const before = signature.toHex();
       expect(verifySignature(verifier, { publicKey, message: text, signature })).toBe(true);
-      expect(toHex(signature)).toBe(before);
+      expect(signature.toHex()).toBe(before);
     }
   });
 });
@@ -108,7 +108,7 @@ describe('isAcceptableKey', () => {
   });
 
   it('refuses small order with either sign bit, y >= p and other lengths, without modifying a Buffer', () => {
-    for (const point of small) expect(isAcceptableKey(point), toHex(point)).toBe(false);
+    for (const point of small) expect(isAcceptableKey(point), point.toHex()).toBe(false);
     for (let y = P; y < 2n ** 255n; y++) {
       expect(isAcceptableKey(littleEndian(y))).toBe(false);
       expect(isAcceptableKey(littleEndian(y + 2n ** 255n))).toBe(false);
@@ -153,7 +153,7 @@ describe('a signature', () => {
       createBody({ kind: 'expel', ...slot, payload: { member: 6, evidence: new Uint8Array(32) } }),
     ];
     const messages = bodies.map((body) => transactionMessage(chain, body));
-    expect(new Set(messages.map(toHex)).size).toBe(bodies.length);
+    expect(new Set(messages.map((bytes) => bytes.toHex())).size).toBe(bodies.length);
     const signature = signed(messages[0]!);
     const verdicts = messages.map((text) =>
       verifySignature(verifier, { publicKey, message: text, signature }),
@@ -189,6 +189,6 @@ describe('signingMessage', () => {
       Buffer.alloc(32, 2),
       Buffer.alloc(32, 1),
     ]);
-    expect(toHex(message)).toBe(expected.toString('hex'));
+    expect(message.toHex()).toBe(expected.toString('hex'));
   });
 });

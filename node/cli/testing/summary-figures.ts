@@ -20,7 +20,8 @@ function expectWithin(limit: number, figures: Record<string, [shown: number, com
 }
 
 function expectEnergy(text: string, read: ReadCsv): void {
-  const [stats, trades] = [read('prosumer_stats'), read('trades')];
+  const stats = read('prosumer_stats');
+  const trades = read('trades');
   const netsWh = [...new Set(stats.map(({ step }) => step))].map((step) => {
     const rows = stats.filter((row) => row.step === step);
     return sum(rows, 'import_wh') - sum(rows, 'export_wh');
@@ -47,7 +48,8 @@ function expectEnergy(text: string, read: ReadCsv): void {
 }
 
 function expectMoney(text: string, read: ReadCsv, ledger: RunLedger | undefined): void {
-  const [stats, savings] = [read('prosumer_stats'), read('savings')];
+  const stats = read('prosumer_stats');
+  const savings = read('savings');
   const eur = (phrase: string) => readNumber(text, phrase);
   const minerFees = Number(ledger?.minerFeesNanoEur ?? 0) / 1e9;
   const total = ledger ? 'Their bills total #' : 'Their costs total #';

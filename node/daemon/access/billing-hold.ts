@@ -83,7 +83,8 @@ export function pruningNotices(node: BillingNode): Warning[] {
 
   const { chain } = node.core;
   const { keepBlocks } = node.config.chain;
-  const [tipHeight, baseHeight] = [chain.tip().height, chain.baseHeight()];
+  const tipHeight = chain.tip().height;
+  const baseHeight = chain.baseHeight();
   const height = tipHeight - keepBlocks!;
   const prunable = height > baseHeight ? ifReadable(() => chain.mainChainAt(height)) : null;
   if (!prunable || prunable.timestampMs < hold.fromMs) return [];

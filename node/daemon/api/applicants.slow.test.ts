@@ -4,7 +4,6 @@ import { createBody, encode } from '../../chain/protocol/codec.ts';
 import { type Signer, transactionMessage } from '../../chain/protocol/signing.ts';
 import { Transaction, type TransactionBody } from '../../chain/protocol/types.ts';
 import { KeyProofs, proveKeys } from '../../platform/p2p/membership/credentials.ts';
-import { toHex } from '../../platform/util/bytes.ts';
 import { type ApplicantServer, answerApplicant } from '../setup/admission/applicant-server.ts';
 import { encodeMessage } from '../setup/admission/messages.ts';
 import { registrationBody } from '../setup/admission/registration.ts';
@@ -37,15 +36,16 @@ const answer = async (bytes: Uint8Array, from = 'guest') =>
   new TextDecoder().decode((await answerApplicant(server, from, bytes))!);
 
 async function ask(signer: Signer, request: object, from?: string) {
-  const proofs = toHex(
-    encode(KeyProofs, proveKeys([signer], server.genesisRoot, { from: 'guest', to: 'node' })),
-  );
+  const proofs = encode(
+    KeyProofs,
+    proveKeys([signer], server.genesisRoot, { from: 'guest', to: 'node' }),
+  ).toHex();
   return JSON.parse(await answer(encodeMessage({ ...request, proofs }), from));
 }
 
 function register(body: TransactionBody) {
   const signatures = [applicant.sign(transactionMessage(server.genesisRoot, body))];
-  return ask(applicant, { type: 'register', transaction: toHex(encode(Transaction, { body, signatures })) });
+  return ask(applicant, { type: 'register', transaction: encode(Transaction, { body, signatures }).toHex() });
 }
 
 test("a joining household copies the node's seeds, except the node itself and its loopback ones", async () => {
@@ -57,7 +57,7 @@ test("a joining household copies the node's seeds, except the node itself and it
 
 test('the public terms hold no key or household attribute', async () => {
   const text = await answer(new Uint8Array());
-  expect(text.match(/[0-9a-f]{64}/g)).toEqual([fixture.core.chain.genesis.idHex, toHex(server.genesisRoot)]);
+  expect(text.match(/[0-9a-f]{64}/g)).toEqual([fixture.core.chain.genesis.idHex, server.genesisRoot.toHex()]);
   expect(text).not.toMatch(/residents|pvWp|areaM2/);
   expect(JSON.parse(text).defaults.latitudeMicroDeg % 100_000).toBe(0);
 });

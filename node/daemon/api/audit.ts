@@ -1,7 +1,6 @@
 /** Handlers of `audit_*`. */
 
 import { calendarMs } from '../../chain/market/windows.ts';
-import { toHex } from '../../platform/util/bytes.ts';
 import { genesisOf } from '../access/node-access.ts';
 import { notFound } from '../rpc/errors.ts';
 import type { HandlersOf, Params, Result } from '../rpc/schema/methods.ts';
@@ -28,7 +27,7 @@ async function listPredictions(
       priceMicroEurPerKwh: issue.community.pricesMicroEurPerKwh[0]!,
       settledMicroEurPerKwh: issue.inputs.settled.priceMicroEurPerKwh,
       predictions: issue.endPrediction - issue.firstPrediction,
-      inputsRoot: toHex(issue.community.inputsRoot),
+      inputsRoot: issue.community.inputsRoot.toHex(),
       blockHeight: issue.node.height,
       blockHash: issue.node.idHex,
       final: isFinal(access, issue.node),

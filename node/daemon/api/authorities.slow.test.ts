@@ -6,7 +6,6 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { createProofRules } from '../../chain/consensus/finality-proof.ts';
 import { checkProofText } from '../../chain/protocol/proof-check.ts';
 import { signerFromSeed } from '../../platform/crypto/ed25519.ts';
-import { toHex } from '../../platform/util/bytes.ts';
 import { proofTextOf } from '../rpc/proof-text.ts';
 import type { CheckpointFile } from '../rpc/schema/authorities.ts';
 import type { ParamsInput } from '../rpc/schema/methods.ts';
@@ -17,7 +16,7 @@ import { createFixture, type Fixture } from './testing/access.ts';
 type Action = ParamsInput<'regulator_propose'>['action'];
 
 const signer = (number: number) => signerFromSeed(new Uint8Array(32).fill(number));
-const key = (number: number) => toHex(signer(number).publicKey);
+const key = (number: number) => signer(number).publicKey.toHex();
 let dataDir: string;
 let fixture: Fixture;
 let file: CheckpointFile;
@@ -63,7 +62,7 @@ it('moves the right to sign from a replaced regulator key to the new one', async
 });
 
 it('keeps oracle numbers and reuses a vacant one', async () => {
-  await enact({ kind: 'changeOracle', remove: toHex(fixture.community.oracles[1]!.publicKey) });
+  await enact({ kind: 'changeOracle', remove: fixture.community.oracles[1]!.publicKey.toHex() });
   expect((await authorities()).oracles.map(({ oracle }) => oracle)).toEqual([0, 2, 3]);
   await enact({ kind: 'changeOracle', add: key(6) });
   const [warning] = authorityWarnings({ ...fixture.access, oracleKey: signer(6).publicKey });

@@ -7,7 +7,7 @@ import { accountName } from '../../chain/protocol/accounts.ts';
 import { authoritiesOf, isKey, NO_KEY } from '../../chain/protocol/authorities.ts';
 import { AUTHORITY_ROLES, type AuthorityChange } from '../../chain/protocol/authority-types.ts';
 import { MAX_MINERS, type Miner } from '../../chain/protocol/types.ts';
-import { equalBytes, fromHex, toHex } from '../../platform/util/bytes.ts';
+import { equalBytes, fromHex } from '../../platform/util/bytes.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { genesisOf, type NodeAccess, tipState } from '../access/node-access.ts';
 import { invalidParams } from '../rpc/errors.ts';
@@ -20,7 +20,7 @@ type Proposal<K> = Extract<AuthorityProposal, { kind: K }>;
 
 export const tipAuthorities = (access: NodeAccess) => authoritiesOf(genesisOf(access), tipState(access));
 
-const describeMiner = ({ member, key }: Miner) => ({ member: accountName(member), key: toHex(key) });
+const describeMiner = ({ member, key }: Miner) => ({ member: accountName(member), key: key.toHex() });
 
 function findMinerOnlyIn(miners: readonly Miner[], others: readonly Miner[]) {
   const found = miners.find(({ key }) => !others.some((other) => equalBytes(other.key, key)));
@@ -51,8 +51,8 @@ export function getAuthorities(access: NodeAccess): Result<'regulator_getAuthori
     })),
     quorum: quorumOf(miners.length),
     pendingMiners: pendingSets(chain.minerSchedule(tip)).map(describeMinerChange),
-    oracles: oracles.flatMap((key, oracle) => (isKey(key) ? [{ oracle, key: toHex(key) }] : [])),
-    regulators: regulators.map((key) => toHex(key)),
+    oracles: oracles.flatMap((key, oracle) => (isKey(key) ? [{ oracle, key: key.toHex() }] : [])),
+    regulators: regulators.map((key) => key.toHex()),
     regulatorThreshold,
     asOf: asOf(access),
   };

@@ -3,7 +3,7 @@ import { verifyBranch } from '../../chain/protocol/proof.ts';
 import { Receipts, Trade } from '../../chain/protocol/receipts.ts';
 import { Transaction } from '../../chain/protocol/types.ts';
 import { receiptsKey } from '../../platform/storage/layout.ts';
-import { equalBytes, fromHex, toHex } from '../../platform/util/bytes.ts';
+import { equalBytes, fromHex } from '../../platform/util/bytes.ts';
 import { describeReorganisation } from './reorgs.ts';
 import { createFixture, type Fixture, VERSIONS } from './testing/access.ts';
 
@@ -89,7 +89,7 @@ describe.each(VERSIONS)('on protocol %i', (version) => {
       const { genesis } = fixture.community.document;
       expect(policy.objective).toBe('maximise-p2p');
       expect(policy.bonusTiers).toEqual(genesis.policy.bonusTiers);
-      expect(policy.regulators).toEqual(genesis.regulators.map((key) => toHex(key)));
+      expect(policy.regulators).toEqual(genesis.regulators.map((key) => key.toHex()));
       expect(BigInt(policy.fundNanoEur)).toBeGreaterThanOrEqual(0n);
     });
   });
@@ -211,7 +211,7 @@ describe.each(VERSIONS)('on protocol %i', (version) => {
       expect((await young.fail('community_getKpis')).data.reason).toBe('RECEIPTS_MISSING');
 
       await young.run(1);
-      const key = toHex(receiptsKey(final.id));
+      const key = receiptsKey(final.id).toHex();
       expect(young.records.delete(key)).toBe(true);
       expect((await young.call('chain_getBlock', { hash: final.idHex })).receipts).toBeNull();
       expect((await young.fail('market_listTrades')).data.reason).toBe('RECEIPTS_MISSING');
@@ -228,12 +228,12 @@ describe.each(VERSIONS)('on protocol %i', (version) => {
         checked: tip.height + 1,
         hash: tip.idHex,
       });
-      expect(whole.stateRoot).toBe(toHex(tip.signed.header.body.stateRoot));
+      expect(whole.stateRoot).toBe(tip.signed.header.body.stateRoot.toHex());
       const part = await fixture.call('chain_verify', { to: 5 });
       expect(part).toMatchObject({ ok: true, to: 5, checked: 6, damage: [] });
 
       const damaged = fixture.core.chain.mainChainAt(3)!;
-      const key = toHex(receiptsKey(damaged.id));
+      const key = receiptsKey(damaged.id).toHex();
       const sound = fixture.records.get(key)!;
       fixture.records.set(
         key,
@@ -326,7 +326,7 @@ describe.each(VERSIONS)('on protocol %i', (version) => {
         const proof = await fixture.call('chain_getProof', { transactionId: id });
         expect(verifyBranch(branchOf(proof))).toBe(true);
         expect(proof).toMatchObject({ subject: 'transaction', leaf: id, blockHeight: node.height });
-        expect(toHex(Transaction.hashTreeRoot(Transaction.deserialize(fromHex(proof.encoded)!)))).toBe(id);
+        expect(Transaction.hashTreeRoot(Transaction.deserialize(fromHex(proof.encoded)!)).toHex()).toBe(id);
         const found = await fixture.call('tx_get', { id });
         expect(found).toMatchObject({ id, blockHash: node.idHex });
         expect(found.status).toBe(
@@ -341,7 +341,7 @@ describe.each(VERSIONS)('on protocol %i', (version) => {
       const { header, blockHash } = await fixture.call('chain_getProof', { tradeId: items[0]!.id });
       const executed = fixture.executed.get(blockHash)!;
       expect(header.hash).toBe(blockHash);
-      expect(header.receiptsRoot).toBe(toHex(Receipts.hashTreeRoot(executed.receipts)));
+      expect(header.receiptsRoot).toBe(Receipts.hashTreeRoot(executed.receipts).toHex());
     });
   });
 });

@@ -18,7 +18,8 @@ import type { Result } from '../rpc/schema/methods.ts';
 import { asOf } from './queries.ts';
 
 export function listIncentives(access: NodeAccess): Result<'regulator_listIncentives'> {
-  const [genesis, state] = [genesisOf(access), tipState(access)];
+  const genesis = genesisOf(access);
+  const state = tipState(access);
   const { first, end } = findAnnounceableSteps(genesis, access.core.clockMs());
   const expected = expectedIncentives(genesis, state);
   const stepMs = genesis.params.stepNominalMs;

@@ -5,7 +5,7 @@ import { findDepartureStep } from '../../chain/market/rules/membership.ts';
 import { openSteps } from '../../chain/market/windows.ts';
 import { accountFromName, accountName } from '../../chain/protocol/accounts.ts';
 import { bodyRoot, createBody } from '../../chain/protocol/codec.ts';
-import { equalBytes, fromHex, toHex } from '../../platform/util/bytes.ts';
+import { equalBytes, fromHex } from '../../platform/util/bytes.ts';
 import { genesisOf, type NodeAccess, tipState } from '../access/node-access.ts';
 import type { HandlersOf, Result } from '../rpc/schema/methods.ts';
 import { householdOf, registrationBody, submittedRegistration } from '../setup/admission/registration.ts';
@@ -35,7 +35,7 @@ function prepareRegistration(access: NodeAccess): Write<Result<'member_register'
   }
 
   const [keyWarning] = checkAccountKey(access);
-  const fields = { registration: toHex(bodyRoot(body)), ...(keyWarning && { keyWarning }) };
+  const fields = { registration: bodyRoot(body).toHex(), ...(keyWarning && { keyWarning }) };
   return prepareWrite(access, { body, signer, duplicate }, fields);
 }
 
@@ -80,7 +80,7 @@ function getStatus(access: NodeAccess): Result<'member_status'> {
   const [keyWarning] = checkAccountKey(access);
   const unknown = {
     status: 'unknown' as const,
-    key: key === null ? null : toHex(key),
+    key: key === null ? null : key.toHex(),
     member: null,
     memberStatus: null,
     suspendedUntilStep: null,
@@ -111,11 +111,11 @@ function getStatus(access: NodeAccess): Result<'member_status'> {
   const waiting = listWaitingRegistrations(state).find((held) => equalBytes(held.member.key, key));
   if (waiting !== undefined) {
     const registrationUntilStep = waiting.step + REGISTRATION_STEPS;
-    return { ...unknown, status: 'registered', registration: toHex(waiting.id), registrationUntilStep };
+    return { ...unknown, status: 'registered', registration: waiting.id.toHex(), registrationUntilStep };
   }
 
   const sent = submittedRegistration(access.core, key);
-  return sent === null ? unknown : { ...unknown, status: 'submitted', registration: toHex(bodyRoot(sent)) };
+  return sent === null ? unknown : { ...unknown, status: 'submitted', registration: bodyRoot(sent).toHex() };
 }
 
 export function memberHandlers({ access }: Queries): HandlersOf<'member'> {

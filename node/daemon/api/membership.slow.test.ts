@@ -5,7 +5,6 @@ import { reading, register, testSigner } from '../../chain/market/testing/helper
 import { stepAt } from '../../chain/market/windows.ts';
 import { type Signer, transactionMessage } from '../../chain/protocol/signing.ts';
 import type { TransactionBody } from '../../chain/protocol/types.ts';
-import { toHex } from '../../platform/util/bytes.ts';
 import { tipState } from '../access/node-access.ts';
 import type { ParamsInput } from '../rpc/schema/methods.ts';
 import { createFixture, type Fixture } from './testing/access.ts';
@@ -124,8 +123,10 @@ it('admits a home without a node, which later takes over its account', async () 
   await cosign(await propose({ kind: 'admit', registration }));
   await fixture.run(10_000);
   const [account, meter] = [testSigner('own account'), testSigner('own meter')];
-  await cosign(await propose({ kind: 'rotateKey', member: String(id), key: toHex(account.publicKey) }));
-  await cosign(await propose({ kind: 'updateMember', member: String(id), meterKey: toHex(meter.publicKey) }));
+  await cosign(await propose({ kind: 'rotateKey', member: String(id), key: account.publicKey.toHex() }));
+  await cosign(
+    await propose({ kind: 'updateMember', member: String(id), meterKey: meter.publicKey.toHex() }),
+  );
   for (let step = 0; step < fixture.community.document.genesis.params.timeLockSteps + 3; step++)
     await nextStep();
   expect(state().member(id)).toMatchObject({ key: account.publicKey, meterKey: meter.publicKey });

@@ -3,7 +3,6 @@
 import type { Genesis } from '../../chain/protocol/types.ts';
 import { mappingOf } from '../../home/metering/mappings.ts';
 import type { StoredReading } from '../../home/metering/reading.ts';
-import { toHex } from '../../platform/util/bytes.ts';
 import { nearestRankQuantile } from '../../platform/util/statistics.ts';
 import { HOUR_MS } from '../../platform/util/time.ts';
 import { genesisOf, type NodeAccess } from '../access/node-access.ts';
@@ -52,7 +51,7 @@ function listMeters(metering: Metering, access: NodeAccess) {
               importWh: close.importWh,
               exportWh: close.exportWh,
               readings: close.readings,
-              telemetryRoot: toHex(close.telemetryRoot),
+              telemetryRoot: close.telemetryRoot.toHex(),
               attested: close.attested,
             },
     };

@@ -5,7 +5,6 @@ import type { Genesis } from '../../chain/protocol/types.ts';
 import { deriveKeySeed, publicKeyOf } from '../../inputs/community/keys.ts';
 import { nameAddedNode, nodeName } from '../../inputs/community/manifest.ts';
 import { deriveNames } from '../../inputs/community/node-names.ts';
-import { toHex } from '../../platform/util/bytes.ts';
 import type { NodeAccess } from '../access/node-access.ts';
 
 /** How many of x01, x02, ... are tried for a member that joined. */
@@ -21,7 +20,7 @@ interface TestnetNames {
 const known = new WeakMap<Genesis, TestnetNames | null>();
 
 const deriveAccountKey = (seed: string, name: string): string =>
-  toHex(publicKeyOf(deriveKeySeed(seed, `${name} account`)));
+  publicKeyOf(deriveKeySeed(seed, `${name} account`)).toHex();
 
 function deriveFounders({ name, members }: Genesis): TestnetNames | null {
   const seed = /\d+$/.exec(new TextDecoder().decode(name))?.[0];
@@ -29,7 +28,7 @@ function deriveFounders({ name, members }: Genesis): TestnetNames | null {
 
   // Any chain's name may end in a number. It is a testnet's seed only if the members' keys derive from it.
   const nodes = members.map((_, member) => ({ name: nodeName(member, members.length), member }));
-  if (deriveAccountKey(seed, nodes[0]!.name) !== toHex(members[0]!.key)) return null;
+  if (deriveAccountKey(seed, nodes[0]!.name) !== members[0]!.key.toHex()) return null;
   return { seed, founders: nodes.map((node) => deriveNames(seed, node)) };
 }
 
@@ -40,7 +39,7 @@ function findAddedName(names: TestnetNames, key: Uint8Array): string | undefined
       nameAddedNode(i),
     ]),
   );
-  return names.added.get(toHex(key));
+  return names.added.get(key.toHex());
 }
 
 /** The homes that a testnet started, from its chain alone, so wherever its nodes run. Empty on any other chain. */

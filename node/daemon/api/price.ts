@@ -8,7 +8,6 @@ import { NOBODY } from '../../chain/protocol/accounts.ts';
 import { PREDICTION_STEPS } from '../../chain/protocol/prediction-params.ts';
 import { FACTOR_NAMES, type FactorName, type Prediction } from '../../chain/protocol/receipts.ts';
 import { BPS_ONE } from '../../chain/protocol/units.ts';
-import { toHex } from '../../platform/util/bytes.ts';
 import { genesisOf } from '../access/node-access.ts';
 import { notFound } from '../rpc/errors.ts';
 import type { HandlersOf, Params, Result } from '../rpc/schema/methods.ts';
@@ -329,7 +328,7 @@ async function explain(
     confidenceBps: prediction.confidencesBps[i]!,
     baseMicroEurPerKwh: inputs.newestMicroEurPerKwh,
     factors,
-    inputsRoot: toHex(prediction.inputsRoot),
+    inputsRoot: prediction.inputsRoot.toHex(),
     blockHeight: node.height,
     blockHash: node.idHex,
     asOf: asOf(queries.access),

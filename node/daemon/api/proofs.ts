@@ -10,7 +10,7 @@ import type { ProofSubject } from '../../chain/protocol/proof-subjects.ts';
 import { RegulatorAction, SettlementLine, Trade } from '../../chain/protocol/receipts.ts';
 import { Account, Balance } from '../../chain/protocol/state.ts';
 import { Policy, Transaction } from '../../chain/protocol/types.ts';
-import { equalBytes, fromHex, toHex } from '../../platform/util/bytes.ts';
+import { equalBytes, fromHex } from '../../platform/util/bytes.ts';
 import { genesisOf } from '../access/node-access.ts';
 import type { NamedHeight } from '../rpc/block-names.ts';
 import { invalidParams, notFound } from '../rpc/errors.ts';
@@ -61,15 +61,15 @@ export function describeProof(
 
   return {
     subject,
-    leaf: toHex(proof.leaf),
-    encoded: toHex(encoded),
+    leaf: proof.leaf.toHex(),
+    encoded: encoded.toHex(),
     gindex: proof.gindex.toString(),
-    branch: proof.branch.map((sibling) => toHex(sibling)),
+    branch: proof.branch.map((sibling) => sibling.toHex()),
     blockHash: node.idHex,
     blockHeight: node.height,
     header: describeHeader(node),
     following: following.map(describeHeader),
-    genesisRoot: toHex(access.core.chain.rules.genesisRoot),
+    genesisRoot: access.core.chain.rules.genesisRoot.toHex(),
     ...buildAuthorProofs(queries, [node, ...following]),
     ...(finality ? buildFinalityProof(queries, node, maxFinalityHeaders) : {}),
     confirmations: countConfirmations(access, node),
@@ -101,10 +101,10 @@ function buildAuthorProofs({ access }: Queries, nodes: readonly HeaderNode[]) {
   return {
     miners: miners.map(({ index, encoded, branch }) => ({
       index,
-      encoded: toHex(encoded),
-      branch: branch.map(toHex),
+      encoded: encoded.toHex(),
+      branch: branch.map((bytes) => bytes.toHex()),
     })),
-    ...(minerChanges.length === 0 ? {} : { minerChanges: minerChanges.map(toHex) }),
+    ...(minerChanges.length === 0 ? {} : { minerChanges: minerChanges.map((bytes) => bytes.toHex()) }),
   };
 }
 
@@ -115,11 +115,11 @@ function buildFinalityProof({ access }: Queries, node: HeaderNode, maxHeaders = 
 
 function encodeFinality(proof: FinalityProof): NonNullable<Result<'chain_getProof'>['finality']> {
   return {
-    miners: toHex(proof.miners),
-    minersBranch: proof.minersBranch.map(toHex),
+    miners: proof.miners.toHex(),
+    minersBranch: proof.minersBranch.map((bytes) => bytes.toHex()),
     depth: proof.depth,
-    depthBranch: proof.depthBranch.map(toHex),
-    headers: proof.headers.map(toHex),
+    depthBranch: proof.depthBranch.map((bytes) => bytes.toHex()),
+    headers: proof.headers.map((bytes) => bytes.toHex()),
   };
 }
 

@@ -6,7 +6,6 @@ import { accountFromName, accountName, isSystemAccount } from '../../chain/proto
 import { STATUS } from '../../chain/protocol/membership.ts';
 import type { StateStore } from '../../chain/protocol/state-store.ts';
 import type { Genesis } from '../../chain/protocol/types.ts';
-import { toHex } from '../../platform/util/bytes.ts';
 import { findLastReadingMs, sendsReadings } from '../access/last-reading.ts';
 import { genesisOf, type NodeAccess, tipState } from '../access/node-access.ts';
 import { moneyToJson } from '../rpc/codec.ts';
@@ -111,8 +110,8 @@ export function prosumerHandlers(queries: Queries): HandlersOf<'prosumer'> {
       const expulsion = findExpulsion(tip.state, index);
       return {
         ...describeProsumer(tip, index),
-        key: toHex(member.key),
-        meterKey: toHex(member.meterKey),
+        key: member.key.toHex(),
+        meterKey: member.meterKey.toHex(),
         heating: member.heating,
         residents: member.residents,
         areaM2: member.areaM2,

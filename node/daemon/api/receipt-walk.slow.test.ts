@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { addTotals, digestReceipts, residualWh, zeroTotals } from '../../chain/accounting/digest.ts';
 import { type Receipts, SettlementLine, Trade } from '../../chain/protocol/receipts.ts';
-import { toHex } from '../../platform/util/bytes.ts';
 import { describeReceipts } from './blocks.ts';
 import { clockOf, findFirstHeightAt } from './history/branch.ts';
 import { createReceiptWalk } from './receipt-walk.ts';
@@ -110,7 +109,7 @@ it('gives every number of a settlement line under its own name', () => {
 describe('receipt walk', () => {
   it.each([0, 1, 2, 5])('gives the roots of %i trades as their ids, alone and together', async (length) => {
     const trades = Array.from({ length }, (_, sequence) => ({ ...TRADE, sequence }));
-    const roots = trades.map((trade) => toHex(Trade.hashTreeRoot(trade)));
+    const roots = trades.map((trade) => Trade.hashTreeRoot(trade).toHex());
     const walk = createReceiptWalk({}, { receipts: async () => ({ ...EMPTY, trades }) });
 
     const { tradeId, tradeIds } = await walk.receipts({ height: 1, idHex: '01' });

@@ -1,7 +1,7 @@
 /** Handlers of `recovery_*`. */
 
 import { dataFolder } from '../../inputs/config/data-folder.ts';
-import { fromHex, toHex } from '../../platform/util/bytes.ts';
+import { fromHex } from '../../platform/util/bytes.ts';
 import type { NodeAccess } from '../access/node-access.ts';
 import type { CheckpointFile } from '../rpc/schema/authorities.ts';
 import type { HandlersOf, Result } from '../rpc/schema/methods.ts';
@@ -38,7 +38,7 @@ function inspect(access: NodeAccess, file: CheckpointFile): Inspection {
     height: review.height,
     finalHeight: chain.finalOnDisk().height,
     changes: review.pending.map(describeMinerChange),
-    signedBy: review.signedBy.map((key) => toHex(key)),
+    signedBy: review.signedBy.map((key) => key.toHex()),
     missing: review.missing,
     asOf: asOf(access),
   };

@@ -5,7 +5,6 @@ import { isSystemAccount } from '../../chain/protocol/accounts.ts';
 import { computeRoots } from '../../chain/protocol/batched-roots.ts';
 import { transactionIdHex } from '../../chain/protocol/codec.ts';
 import { RegulatorAction, SettlementLine } from '../../chain/protocol/receipts.ts';
-import { toHex } from '../../platform/util/bytes.ts';
 import { hasCode } from '../../platform/util/errors.ts';
 import { tipState } from '../access/node-access.ts';
 import { ID_DIGITS, parseHeight, parseIdPrefix } from '../rpc/block-names.ts';
@@ -99,10 +98,15 @@ async function listContents({ access, walk }: Queries, node: HeaderNode): Promis
       (trade): Match => ({ kind: 'trade', id: trade.id, blockHeight, trade: { ...trade, ...place } }),
     ),
     ...computeRoots(SettlementLine, receipts.settlements).map(
-      (root, i): Match => ({ kind: 'settlement', id: toHex(root), blockHeight, settlement: settlements[i]! }),
+      (root, i): Match => ({
+        kind: 'settlement',
+        id: root.toHex(),
+        blockHeight,
+        settlement: settlements[i]!,
+      }),
     ),
     ...actions.flatMap((action, i) =>
-      [action.bodyRoot, toHex(RegulatorAction.hashTreeRoot(receipts.actions[i]!))]
+      [action.bodyRoot, RegulatorAction.hashTreeRoot(receipts.actions[i]!).toHex()]
         .filter((id) => /[^0]/.test(id))
         .map((id): Match => ({ kind: 'action', id, blockHeight, action })),
     ),

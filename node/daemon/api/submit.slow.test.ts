@@ -3,7 +3,6 @@ import { openSteps } from '../../chain/market/windows.ts';
 import { createBody, encode } from '../../chain/protocol/codec.ts';
 import { transactionMessage } from '../../chain/protocol/signing.ts';
 import { Transaction, type TransactionBody } from '../../chain/protocol/types.ts';
-import { toHex } from '../../platform/util/bytes.ts';
 import { createFixture, type Fixture } from './testing/access.ts';
 
 let fixture: Fixture;
@@ -32,7 +31,7 @@ function orderOf(change: Partial<TransactionBody>, energyWh = 10): TransactionBo
 function sign(body: TransactionBody, member = 4): string {
   const message = transactionMessage(fixture.core.chain.rules.genesisRoot, body);
   const signature = fixture.community.members[member]!.account.sign(message);
-  return toHex(encode(Transaction, { body, signatures: [signature] }));
+  return encode(Transaction, { body, signatures: [signature] }).toHex();
 }
 
 const reasonOf = async (transaction: string) =>

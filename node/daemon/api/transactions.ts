@@ -4,7 +4,7 @@ import type { HeaderNode } from '../../chain/consensus/header-chain.ts';
 import { senderNameOf } from '../../chain/market/sender-name.ts';
 import { kindOf, transactionId } from '../../chain/protocol/codec.ts';
 import { Transaction, type Transaction as TransactionValue } from '../../chain/protocol/types.ts';
-import { fromHex, toHex } from '../../platform/util/bytes.ts';
+import { fromHex } from '../../platform/util/bytes.ts';
 import type { NodeAccess } from '../access/node-access.ts';
 import { jsonOf } from '../rpc/codec.ts';
 import { notFound } from '../rpc/errors.ts';
@@ -21,13 +21,13 @@ type Status = Result<'tx_get'>['status'];
 export function describeTransaction(transaction: TransactionValue): TransactionRow {
   const { body, signatures } = transaction;
   return {
-    id: toHex(transactionId(transaction)),
+    id: transactionId(transaction).toHex(),
     kind: kindOf(body),
     step: body.step,
     account: senderNameOf(body),
     sequence: body.sequence,
     payload: jsonOf(body.payload.value) as TransactionRow['payload'],
-    signatures: signatures.map((signature) => toHex(signature)),
+    signatures: signatures.map((signature) => signature.toHex()),
     sizeBytes: Transaction.value_serializedSize(transaction),
   };
 }
@@ -61,7 +61,7 @@ export async function findIncluded(queries: Queries, idHex: string): Promise<Inc
 
 async function findInBlock(queries: Queries, node: HeaderNode, idHex: string): Promise<Included | null> {
   const { transactions } = await readBlock(queries.access, node);
-  const index = transactions.findIndex((transaction) => toHex(transactionId(transaction)) === idHex);
+  const index = transactions.findIndex((transaction) => transactionId(transaction).toHex() === idHex);
   return index < 0 ? null : { node, index, transactions };
 }
 

@@ -2,7 +2,6 @@
 
 import { openSteps } from '../../chain/market/windows.ts';
 import { rulesOfState, stateVersion } from '../../chain/protocol/versions.ts';
-import { toHex } from '../../platform/util/bytes.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { genesisOf, type NodeAccess, tipState } from '../access/node-access.ts';
 import { activationDateMs } from '../access/protocol-status.ts';
@@ -30,7 +29,7 @@ function inspect(access: NodeAccess, file: UpgradeFile): Inspection {
     file,
     chainName: chainName(access),
     status: determineStatus(access, file, missing),
-    signedBy: signedBy.map((key) => toHex(key)),
+    signedBy: signedBy.map((key) => key.toHex()),
     missing,
     activationMs,
     due: access.core.clockMs() >= activationMs,
@@ -40,7 +39,7 @@ function inspect(access: NodeAccess, file: UpgradeFile): Inspection {
 
 function sign(access: NodeAccess, file: UpgradeFile): Inspection {
   const signature = requireRegulatorKey(access).signer.sign(verifyUpgradeFile(access.core, file).message);
-  return inspect(access, { ...file, signatures: [...new Set([...file.signatures, toHex(signature)])] });
+  return inspect(access, { ...file, signatures: [...new Set([...file.signatures, signature.toHex()])] });
 }
 
 function createFile(access: NodeAccess, fromStep: number): Inspection {

@@ -6,7 +6,7 @@ import { type CrashMode, createSimDisk, type SimDisk } from '../../lab/simulatio
 import { installHasher } from '../../platform/crypto/hasher.ts';
 import type { Store } from '../../platform/storage/interface.ts';
 import { authoredKey, blockKey } from '../../platform/storage/layout.ts';
-import { fromHex, toHex } from '../../platform/util/bytes.ts';
+import { fromHex } from '../../platform/util/bytes.ts';
 import { createRng, deriveSeed, type Rng } from '../../platform/util/rng.ts';
 import { until } from '../../platform/util/testing/until.ts';
 import { type OpenChain, readChain } from '../store/chain/open-chain.ts';
@@ -108,7 +108,7 @@ async function checkPromises(chain: Omit<OpenChain, 'document'>, boundary: Bound
   expect(core.chain.tip().work).toBeGreaterThanOrEqual(promised);
   for (const parent of guards) expect(await store.raw.get(authoredKey(fromHex(parent)!))).not.toBeNull();
   for (const block of announced) {
-    const { node } = life.blocks.get(toHex(blockId(block.signedHeader.header)))!;
+    const { node } = life.blocks.get(blockId(block.signedHeader.header).toHex())!;
     expect(await store.raw.get(blockKey(node.height, node.id))).toEqual(encode(Block, block));
   }
 }

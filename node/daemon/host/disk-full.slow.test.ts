@@ -14,7 +14,6 @@ import {
   folderHasSpace,
   type RetryingStore,
 } from '../../platform/storage/retrying-store.ts';
-import { toHex } from '../../platform/util/bytes.ts';
 import { createRng } from '../../platform/util/rng.ts';
 import { until } from '../../platform/util/testing/until.ts';
 import type { NodeAccess } from '../access/node-access.ts';
@@ -92,7 +91,7 @@ async function fillAndFree(store: RetryingStore, setFull: (full: boolean) => voi
   await until('the own block is announced', () => node.published.length === 1);
   const own = node.core.chain.tip();
   expect([own.height, own.author]).toEqual([11, 0]);
-  expect(toHex(blockId(node.published[0]!.signedHeader.header))).toBe(own.idHex);
+  expect(blockId(node.published[0]!.signedHeader.header).toHex()).toBe(own.idHex);
   expect(find(own.timestampMs + 2000).jobId).toBeGreaterThan(found.jobId);
   expect(health().ready).toBe(true);
   isPeerHeard = true;

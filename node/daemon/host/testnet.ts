@@ -12,7 +12,6 @@ import type { DataFolder } from '../../inputs/config/data-folder.ts';
 import type { NodeConfig } from '../../inputs/config/node-config.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import { chainClock } from '../../platform/time/clock.ts';
-import { toHex } from '../../platform/util/bytes.ts';
 import { describeOrphans, describeReorganisation } from '../api/reorgs.ts';
 import {
   createHouseholdFile,
@@ -88,9 +87,9 @@ export function observeTestnet({ folder, config, log, stack }: Host, core: Core,
     onDelivery: (delivery: HomeDelivery) => journal.note({ event: 'delivered', delivery }),
     onPolicy: (entry: Extract<JournalEntry, { event: 'policy' }>) => journal.note(entry),
     onMined: ({ height, id }: { height: number; id: Uint8Array }) =>
-      journal.note({ event: 'mined', height, hash: toHex(id), atMs: chainClock.wallMs() }),
+      journal.note({ event: 'mined', height, hash: id.toHex(), atMs: chainClock.wallMs() }),
     onAbandoned: ({ forkHeight, tipHeight: oldHeight, tipId }: AbandonedBranch) =>
-      journal.note({ event: 'abandoned', forkHeight, oldHeight, oldHash: toHex(tipId), ...readStamp() }),
+      journal.note({ event: 'abandoned', forkHeight, oldHeight, oldHash: tipId.toHex(), ...readStamp() }),
 
     /** `reorg` is the reorganisation that led to a new tip. It is noted first, because the fates refer to it. */
     onNotice(notice: Notice, reorg: ReorgRecord | undefined): void {
@@ -125,7 +124,8 @@ function noteReorganisation(journal: Journal, record: ReorgRecord): void {
 }
 
 function locateChain({ chain }: Core): ChainPosition {
-  const [tip, final] = [chain.tip(), chain.final()];
+  const tip = chain.tip();
+  const final = chain.final();
   return { hash: tip.idHex, height: tip.height, finalHeight: final.height, finalHash: final.idHex };
 }
 
@@ -136,7 +136,7 @@ export function listAncestors({ chain }: Core, { connected }: Extract<Notice, { 
 
   const newest = connected.slice(-MAX_ANCESTORS).reverse();
   const added = newest.filter(({ node }, i) => node.height === chain.tip().height - i);
-  return added.map(({ node }) => toHex(node.signed.header.body.parent));
+  return added.map(({ node }) => node.signed.header.body.parent.toHex());
 }
 
 function noteTip(journal: Journal, core: Core, position: ChainPosition, isLight: boolean): void {

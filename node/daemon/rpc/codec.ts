@@ -1,5 +1,5 @@
 /** JSON encoding of bytes and of integers beyond JavaScript's safe range. */
-import { toHex } from '../../platform/util/bytes.ts';
+import { toHex } from '../../platform/util/hex.ts';
 
 /** nanoEUR as a decimal string. */
 export function moneyToJson(nanoEur: bigint): string {

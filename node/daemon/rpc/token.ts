@@ -54,6 +54,7 @@ export function writeSecret(path: string, text: string): void {
 export function isSameSecret(given: string, secret: string): boolean {
   if (given.length !== secret.length) return false;
 
-  const [a, b] = [Buffer.from(given), Buffer.from(secret)];
+  const a = Buffer.from(given);
+  const b = Buffer.from(secret);
   return a.length === b.length && timingSafeEqual(a, b);
 }

@@ -66,7 +66,8 @@ export function writeAsOwner<T>(
     const rootWrite = findRootWrite?.(owner);
     if (rootWrite) return rootWrite();
 
-    const [user, { path = dataDir }] = [nameOwner(owner), cause as NodeJS.ErrnoException];
+    const user = nameOwner(owner);
+    const { path = dataDir } = cause as NodeJS.ErrnoException;
     const ifLinked = isActing
       ? 'if a link there leads out of the folder, remove it or let that user write to its target'
       : 'root follows no link here, so if there is one, remove it or run this command as that user';
@@ -130,7 +131,8 @@ export function createInClosedSubfolders<File extends { path: string }>(
   const owner = findOtherOwner(dataDir);
   if (owner === null) return files;
 
-  const [realDir, startDir] = [realpathSync(dataDir), process.cwd()];
+  const realDir = realpathSync(dataDir);
+  const startDir = process.cwd();
   const others: File[] = [];
 
   for (const file of files) {

@@ -7,7 +7,6 @@ import { drawHomes } from '../../inputs/community/community.ts';
 import { requirePreset } from '../../inputs/community/configured.ts';
 import { publicKeyOf } from '../../inputs/community/keys.ts';
 import { NodeConfig } from '../../inputs/config/node-config.ts';
-import { toHex } from '../../platform/util/bytes.ts';
 import { genesisFileText, writeNodeFolder } from './node-folder.ts';
 
 export interface InitOptions {
@@ -84,11 +83,11 @@ export async function initNode(options: InitOptions): Promise<{ dataDir: string;
     genesis: genesisFileText(genesis, { development: true }),
     config,
     keys: {
-      peer: toHex(seeds.peer),
-      account: toHex(seeds.account),
-      meter: toHex(seeds.meter),
-      oracle: toHex(seeds.oracle),
-      regulator: toHex(seeds.regulator),
+      peer: seeds.peer.toHex(),
+      account: seeds.account.toHex(),
+      meter: seeds.meter.toHex(),
+      oracle: seeds.oracle.toHex(),
+      regulator: seeds.regulator.toHex(),
     },
   });
   return { dataDir: options.dataDir, preset: preset.name };

@@ -12,7 +12,7 @@ import { type HomeConfig, LOCATION_GRID_MICRO_DEG, NodeConfig } from '../../inpu
 import { createFiles } from '../../platform/files/atomic-write.ts';
 import { parseAddress } from '../../platform/p2p/addresses/addresses.ts';
 import { type FetchedGenesis, fetchGenesis } from '../../platform/p2p/membership/fetch-genesis.ts';
-import { equalBytes, toHex } from '../../platform/util/bytes.ts';
+import { equalBytes } from '../../platform/util/bytes.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { usageError } from '../../platform/util/usage-error.ts';
 import { realHomeSettings } from '../roles/real-home.ts';
@@ -115,7 +115,7 @@ export function checkFetchedGenesis(
   if (!equalBytes(nonce, offered.nonce)) refuse(fetched, 'the nonce does not match the first block');
 
   const { signedHeader } = createGenesisBlock(genesis, createGenesisState(genesis), nonce);
-  const genesisHash = toHex(blockId(signedHeader.header));
+  const genesisHash = blockId(signedHeader.header).toHex();
   if (!isExpected(genesisHash)) refuse(fetched, 'it runs a different chain');
   return { text, genesis, genesisHash };
 }
@@ -164,7 +164,7 @@ export async function joinCommunity(options: JoinOptions): Promise<Joined> {
   const home = buildHome(defaults, options.home);
 
   const seeds = { peer: freshSeed(), account: freshSeed(), meter: freshSeed() };
-  const key = toHex(publicKeyOf(seeds.account));
+  const key = publicKeyOf(seeds.account).toHex();
   const config = buildConfig(options, {
     home,
     name: `home-${key.slice(0, 6)}`,
@@ -173,9 +173,9 @@ export async function joinCommunity(options: JoinOptions): Promise<Joined> {
   });
 
   const keys = {
-    peer: toHex(seeds.peer),
-    account: toHex(seeds.account),
-    meter: toHex(seeds.meter),
+    peer: seeds.peer.toHex(),
+    account: seeds.account.toHex(),
+    meter: seeds.meter.toHex(),
     oracle: null,
     regulator: null,
   };

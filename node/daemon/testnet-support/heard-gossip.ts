@@ -18,7 +18,8 @@ interface GossipWatch {
 
 /** Notes once per step whose blocks and transactions arrived, from the time when the node has joined the network. */
 export function watchGossip(journal: Journal, { chain }: Core): GossipWatch {
-  const [authors, senders] = [new Set<number>(), new Set<number>()];
+  const authors = new Set<number>();
+  const senders = new Set<number>();
   let fromMs: number | null = null;
 
   const stop = repeatEvery(chain.rules.genesis.params.stepMs, () => {

@@ -34,7 +34,8 @@ export interface Stamp {
 
 /** Real time, to the microsecond unless the system clock has jumped since this process began, as after a sleep. */
 export function readRealMs(): number {
-  const [fine, whole] = [performance.timeOrigin + performance.now(), Date.now()];
+  const fine = performance.timeOrigin + performance.now();
+  const whole = Date.now();
   return Math.abs(fine - whole) < 2 ? Math.round(fine * 1000) / 1000 : whole;
 }
 

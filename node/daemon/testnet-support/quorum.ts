@@ -88,7 +88,9 @@ function listRemedies({ nodes, seats, isLocal }: QuorumFacts): Remedy[] {
     nodes.flatMap(({ name, member, state }) =>
       state === wanted && seats.includes(member ?? '') ? name : [],
     );
-  const [down, paused, idle] = [listMiners('down'), listMiners('paused'), listMiners('idle')];
+  const down = listMiners('down');
+  const paused = listMiners('paused');
+  const idle = listMiners('idle');
 
   if (!isLocal) {
     return [

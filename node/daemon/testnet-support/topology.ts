@@ -25,7 +25,8 @@ export function findGroups(nodes: readonly LinkedNode[]): string[][] {
       const other = byId.get(peerId);
       // A link that only one of two answering ends reports is being opened or closed.
       const isDenied = other?.state === 'up' && !other.peers.some((peer) => peer.peerId === node.peerId);
-      const [from, to] = [findRoot(peerId), findRoot(identify(node))];
+      const from = findRoot(peerId);
+      const to = findRoot(identify(node));
       if (!isOut(other) && !isDenied && from !== to) parents.set(from, to);
     }
   }

@@ -7,7 +7,7 @@ import { localeOf } from '../../chain/protocol/locale.ts';
 import { CHANGE, STATUS } from '../../chain/protocol/membership.ts';
 import type { StateStore } from '../../chain/protocol/state-store.ts';
 import { calendarText } from '../../platform/time/local-time.ts';
-import { equalBytes, toHex } from '../../platform/util/bytes.ts';
+import { equalBytes } from '../../platform/util/bytes.ts';
 import { genesisOf, type NodeAccess, tipState } from '../access/node-access.ts';
 import type { AccountSigner } from '../roles/member/key-change.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
@@ -51,7 +51,7 @@ export function checkAccountKey(access: NodeAccess): Warning[] {
   const code = 'MEMBER_KEY_REPLACED';
   const name = accountName(member);
   if (change === undefined || config.member === null) {
-    const message = `this node neither reports readings nor trades: it lacks the account key that the chain holds for ${name}, ${toHex(key)}`;
+    const message = `this node neither reports readings nor trades: it lacks the account key that the chain holds for ${name}, ${key.toHex()}`;
     return [{ code, message, remedy: REMEDY }];
   }
 
@@ -59,6 +59,6 @@ export function checkAccountKey(access: NodeAccess): Warning[] {
     calendarMs(genesisOf(access), change.fromStep),
     localeOf(state.policy()).timeZone,
   );
-  const message = `this node will stop reporting readings and trading at ${from}: it lacks the account key that ${name} gets then, ${toHex(key)}`;
+  const message = `this node will stop reporting readings and trading at ${from}: it lacks the account key that ${name} gets then, ${key.toHex()}`;
   return [{ code, message, remedy: REMEDY }];
 }

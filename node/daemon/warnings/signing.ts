@@ -21,7 +21,8 @@ export function checkSigning(core: Core, nowMs: number): Warning[] {
   }
 
   for (const [author, { first, second }] of core.chain.doubleSigned()) {
-    const [a, b] = [first.header.body, second.header.body];
+    const a = first.header.body;
+    const b = second.header.body;
     // A pair under this node's own key is either reported above, or has a block from an earlier run.
     if (author === core.author() || nowMs >= Math.max(a.timestampMs, b.timestampMs) + WARN_FOR_MS) continue;
 

@@ -124,7 +124,9 @@ export function askOf({ refillPrice }: Planning, rates: StepRates): number {
 function planningOf(options: PlanOptions, day: readonly StepForecast[]): Planning {
   const { battery, isTrading, isTariffKnown, currencyScale } = options;
   const efficiency = battery.efficiencyBps / BPS_ONE;
-  let [highestTariff, ownSurplusWh, bestAsk] = [Number.NEGATIVE_INFINITY, 0, Number.NEGATIVE_INFINITY];
+  let highestTariff = Number.NEGATIVE_INFINITY;
+  let ownSurplusWh = 0;
+  let bestAsk = Number.NEGATIVE_INFINITY;
   for (const { loadWh, pvWh, demandWh, rates } of day) {
     highestTariff = Math.max(highestTariff, rates.tariff);
     ownSurplusWh += Math.max(0, pvWh - loadWh);

@@ -47,7 +47,8 @@ export function levelFlowWh({ steps, sign, wantedWh, limitWh, meterLimitWh }: Ti
   const ownWh = steps.map(({ loadWh, pvWh }) => sign * (loadWh - pvWh));
   const sumMovedWh = (levelWh: number) => sumBy(ownWh, (wh) => Math.max(0, Math.min(limitWh, levelWh - wh)));
 
-  let [lowWh, highWh] = [0, Math.min(meterLimitWh, ownWh[0]! + limitWh)];
+  let lowWh = 0;
+  let highWh = Math.min(meterLimitWh, ownWh[0]! + limitWh);
   if (sumMovedWh(highWh) <= tiedWh) return Math.max(0, highWh);
 
   while (highWh - lowWh > 1) {

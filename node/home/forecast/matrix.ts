@@ -2,7 +2,10 @@
 
 /** Dot product of `count` elements. Four partial sums break the dependency chain of a single accumulator. */
 export function dot(a: Float64Array, aStart: number, b: Float64Array, bStart: number, count: number): number {
-  let [s0, s1, s2, s3] = [0, 0, 0, 0];
+  let s0 = 0;
+  let s1 = 0;
+  let s2 = 0;
+  let s3 = 0;
   const whole = count - (count & 3);
   let k = 0;
 
@@ -42,12 +45,24 @@ function dot4x2(
   count: number,
   sums: Float64Array,
 ): void {
-  const [a, b] = [i * size, j * size];
-  const [a1, a2, a3, b1] = [a + size, a + 2 * size, a + 3 * size, b + size];
-  let [s00, s01, s10, s11, s20, s21, s30, s31] = [0, 0, 0, 0, 0, 0, 0, 0];
+  const a = i * size;
+  const b = j * size;
+  const a1 = a + size;
+  const a2 = a + 2 * size;
+  const a3 = a + 3 * size;
+  const b1 = b + size;
+  let s00 = 0;
+  let s01 = 0;
+  let s10 = 0;
+  let s11 = 0;
+  let s20 = 0;
+  let s21 = 0;
+  let s30 = 0;
+  let s31 = 0;
 
   for (let k = 0; k < count; k++) {
-    const [x, y] = [m[b + k]!, m[b1 + k]!];
+    const x = m[b + k]!;
+    const y = m[b1 + k]!;
     const p = m[a + k]!;
     s00 += p * x;
     s01 += p * y;
@@ -86,7 +101,9 @@ export function factor(matrix: Float64Array, size: number, count = size): void {
       dot4x2(matrix, size, i, j, j, sums);
 
       const below = j * size + size;
-      const [pivot, link, next] = [matrix[j * size + j]!, matrix[below + j]!, matrix[below + j + 1]!];
+      const pivot = matrix[j * size + j]!;
+      const link = matrix[below + j]!;
+      const next = matrix[below + j + 1]!;
       for (let r = 0; r < 4; r++) {
         const at = (i + r) * size + j;
         const first = (matrix[at]! - sums[2 * r]!) / pivot;

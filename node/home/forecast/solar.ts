@@ -78,7 +78,10 @@ export interface ClearSky extends SunGeometry {
 export function sunAt(utcMs: number): SunInstant {
   const { dayOfYear, msOfDay } = utcTime(utcMs);
   const g = (2 * Math.PI * (dayOfYear - 1 + msOfDay / 86_400_000 - 0.5)) / 365;
-  const [c1, s1, c2, s2] = [Math.cos(g), Math.sin(g), Math.cos(2 * g), Math.sin(2 * g)];
+  const c1 = Math.cos(g);
+  const s1 = Math.sin(g);
+  const c2 = Math.cos(2 * g);
+  const s2 = Math.sin(2 * g);
 
   const equationOfTimeMin =
     229.18 * (0.000075 + 0.001868 * c1 - 0.032077 * s1 - 0.014615 * c2 - 0.040849 * s2);
@@ -106,7 +109,8 @@ export function sunAt(utcMs: number): SunInstant {
 function sunGeometry(sun: SunInstant, place: Place): SunGeometry {
   const latitude = (place.latitudeMicroDeg / 1e6) * RAD;
   const hourAngle = ((sun.solarMinutes + (4 * place.longitudeMicroDeg) / 1e6) / 4 - 180) * RAD;
-  const [sinLat, cosLat] = [Math.sin(latitude), Math.cos(latitude)];
+  const sinLat = Math.sin(latitude);
+  const cosLat = Math.cos(latitude);
   const { sinDeclination: sinDec, cosDeclination: cosDec, extraterrestrialWM2, dayOfYear, turbidity } = sun;
   const cosHour = Math.cos(hourAngle);
 
@@ -172,7 +176,8 @@ const isSouthern = ({ latitudeMicroDeg = 0 }: Panel & Partial<Place>): boolean =
 
 function slopeOf(panel: Panel): Slope {
   const { tiltDeg = DEFAULT_TILT_DEG, azimuthDeg = isSouthern(panel) ? 0 : DEFAULT_AZIMUTH_DEG } = panel;
-  const [tilt, azimuth] = [tiltDeg * RAD, azimuthDeg * RAD];
+  const tilt = tiltDeg * RAD;
+  const azimuth = azimuthDeg * RAD;
   return {
     sinTilt: Math.sin(tilt),
     cosTilt: Math.cos(tilt),

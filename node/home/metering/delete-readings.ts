@@ -7,7 +7,8 @@ import { WattmeshError } from '../../platform/util/errors.ts';
 const STORE_FILE = /^(?:CURRENT|LOCK|LOG(?:\.old)?|MANIFEST-\d+|\d{6,}\.(?:log|ldb|sst|dbtmp))$/;
 
 function siblingsOf(dir: string): string[] {
-  const [parent, base] = [dirname(dir), basename(dir)];
+  const parent = dirname(dir);
+  const base = basename(dir);
   return (existsSync(parent) ? readdirSync(parent) : [])
     .filter(
       (name) => name.startsWith(base) && /^\.(lock|rebuilt|damaged(-\d+)?)$/.test(name.slice(base.length)),

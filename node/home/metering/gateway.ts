@@ -1,5 +1,4 @@
 /** Turns a message into a stored reading: routing, parsing, signature check and timestamp check. */
-import { toHex } from '../../platform/util/bytes.ts';
 import { QUARTER_MS } from '../../platform/util/time.ts';
 import { createAssembler } from './assemble.ts';
 import { DEFAULT_MAX_POWER_W, type Limits } from './counter.ts';
@@ -236,7 +235,7 @@ export function createGateway(options: GatewayOptions): Gateway {
 
   async function putAside(message: Message, meterId: string | null, reason: Refusal): Promise<void> {
     const refusal = { atMs: nowMs(), topic: message.topic.slice(0, KEPT_TOPIC_CHARS), reason };
-    await store.putAside({ ...refusal, payload: toHex(message.payload.subarray(0, KEPT_PAYLOAD_BYTES)) });
+    await store.putAside({ ...refusal, payload: message.payload.subarray(0, KEPT_PAYLOAD_BYTES).toHex() });
     for (const listener of listeners) listener({ ...refusal, meterId });
   }
 

@@ -63,7 +63,8 @@ export async function openReadings(
   dir: string,
   { log, nowMs, isReopened }: { log: MeteringLog; nowMs: () => number; isReopened?: boolean },
 ): Promise<ReadingsDb> {
-  let [root, aside] = ['', ''];
+  let root = '';
+  let aside = '';
 
   function keepDamagedAs(): string {
     aside = unusedAsidePath(root, nowMs());

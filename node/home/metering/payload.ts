@@ -1,6 +1,6 @@
 /** The payload of `energy/meters/{meterId}`: the fields of the EnergyPulse seed, with registers and a sequence. */
 import * as z from 'zod';
-import { fromHex, toHex } from '../../platform/util/bytes.ts';
+import { fromHex } from '../../platform/util/bytes.ts';
 import { scaledFloor, scaledRound } from './decimal.ts';
 import { MAX_PAYLOAD_BYTES, MAX_POWER_W, type Reading, type Refusal } from './reading.ts';
 
@@ -126,6 +126,6 @@ export function writePayload(reading: Reading, extras: PayloadExtras = {}): stri
     ...(pvW === null ? {} : { pvW }),
     ...(extras.temperatureCentiC === undefined ? {} : { temperature: extras.temperatureCentiC / 100 }),
     consumptionKwh: Math.max(0, powerW) / 1000,
-    ...(extras.signature ? { signature: toHex(extras.signature) } : {}),
+    ...(extras.signature ? { signature: extras.signature.toHex() } : {}),
   });
 }

@@ -174,7 +174,8 @@ function onUp(sendQueue: SendQueue, options: PublisherOptions, client: MqttClien
   rewind(sendQueue);
 
   const { meterId, onBattery, onCharging } = options;
-  const [stored, charging] = [storedTopic(meterId), chargingTopic(meterId)];
+  const stored = storedTopic(meterId);
+  const charging = chargingTopic(meterId);
   const topics = [
     ...(options.confirm === 'stored' ? [stored] : []),
     ...(onBattery ? [batteryTopic(meterId)] : []),

@@ -1,6 +1,6 @@
 /** LevelDB layout of readings: ordered keys, and checksummed values with a fixed layout. */
 import { crc32 } from 'node:zlib';
-import { fromHex, toHex } from '../../platform/util/bytes.ts';
+import { fromHex } from '../../platform/util/bytes.ts';
 import type { Registers, StoredReading } from './reading.ts';
 import type { RegisterState } from './registers.ts';
 
@@ -183,7 +183,7 @@ export function decodeJson(key: Uint8Array, bytes: Uint8Array | undefined): unkn
 }
 
 export function encodeStep(key: Uint8Array, close: StepClose): Uint8Array {
-  return encodeJson(key, { ...close, telemetryRoot: toHex(close.telemetryRoot) });
+  return encodeJson(key, { ...close, telemetryRoot: close.telemetryRoot.toHex() });
 }
 
 export function decodeStep(key: Uint8Array, bytes: Uint8Array | undefined): StepClose | null {

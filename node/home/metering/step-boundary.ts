@@ -53,7 +53,8 @@ export async function boundaryAt(store: ReadingHistory, query: BoundaryQuery): P
   const after = valid.findLast((reading) => reading.atMs - valid[0]!.atMs < burstMs);
   if (after === undefined || before.attested) return { ...plain, basis: 'stale' };
 
-  const [partMs, wholeMs] = [BigInt(atMs - before.atMs), BigInt(after.atMs - before.atMs)];
+  const partMs = BigInt(atMs - before.atMs);
+  const wholeMs = BigInt(after.atMs - before.atMs);
   return {
     ...eachRegister((name) => before[name] + Number((BigInt(after[name] - before[name]) * partMs) / wholeMs)),
     before,

@@ -1,7 +1,6 @@
 /** State shared by the modules of the reading store. */
 import { requireFolder } from '../../platform/files/folder-watch.ts';
 import { writeBatch } from '../../platform/storage/level-walk.ts';
-import { toHex } from '../../platform/util/bytes.ts';
 import type { WattmeshError } from '../../platform/util/errors.ts';
 import { createGroupCommit, type GroupCommit, type Op } from './group-commit.ts';
 import { type MeteringLog, type ReadingsDb, readingsError } from './open-readings.ts';
@@ -81,7 +80,7 @@ export async function findReading(
       : { ...from, gte: readingKey(meterId, 0), reverse: true };
   for await (const [key, bytes] of db.iterator(bounds)) {
     const reading = decodeReading(meterId, key, bytes);
-    if (reading === null) log.warn({ meterId, key: toHex(key) }, 'a stored reading is corrupt');
+    if (reading === null) log.warn({ meterId, key: key.toHex() }, 'a stored reading is corrupt');
     else if (fits(reading)) return reading;
   }
   return null;

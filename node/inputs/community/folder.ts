@@ -16,7 +16,8 @@ export function nodeFolder(dir: string, name: string): string {
 
 /** The folder of the local testnet that holds the node in `dataDir`; null for any other node. */
 export function findOwningTestnet(dataDir: string): string | null {
-  const [root, dir] = [resolve(dataDir), resolve(dataDir, '..', '..')];
+  const root = resolve(dataDir);
+  const dir = resolve(dataDir, '..', '..');
   return nodeFolder(dir, basename(root)) === root && existsSync(manifestPath(dir)) ? dir : null;
 }
 

@@ -12,7 +12,7 @@ import {
 import { genesisFromJson } from '../../chain/protocol/genesis-file.ts';
 import { NEIGHBOURHOODS } from '../../chain/protocol/presets/neighbourhoods.ts';
 import { PRESETS } from '../../chain/protocol/presets/presets.ts';
-import { fromHex, toHex } from '../../platform/util/bytes.ts';
+import { fromHex } from '../../platform/util/bytes.ts';
 import { SECRET_MODE } from '../../platform/util/testing/platform.ts';
 import { dataFolder } from '../config/data-folder.ts';
 import { NodeConfig, NodeKeys } from '../config/node-config.ts';
@@ -167,22 +167,24 @@ describe('the manifest of a testnet', () => {
 
 describe('the genesis of a manifest', () => {
   it('is a function of the manifest', () => {
-    const root = () => toHex(genesisRoot(buildGenesis(createManifest(OPTIONS))));
+    const root = () => genesisRoot(buildGenesis(createManifest(OPTIONS))).toHex();
     expect(root()).toBe(root());
     const later = buildGenesis(createManifest({ ...OPTIONS, timeMs: OPTIONS.timeMs + 1 }));
-    expect(toHex(genesisRoot(later))).not.toBe(root());
+    expect(genesisRoot(later).toHex()).not.toBe(root());
   });
 
   it.each(PRESETS.map((preset) => preset.name))('passes the genesis rules: %s', (preset) => {
     const genesis = buildGenesis(createManifest({ ...OPTIONS, preset }));
     expect(checkGenesis(genesis, { development: false })).toBe(null);
-    const keys = genesis.members.flatMap((member) => [toHex(member.key), toHex(member.meterKey)]);
+    const keys = genesis.members.flatMap((member) => [member.key.toHex(), member.meterKey.toHex()]);
     expect(new Set(keys).size).toBe(2 * genesis.members.length);
   });
 
   it('derives the public key of the first RFC 8032 test vector', () => {
     const seed = fromHex('9d61b19deffd5a60ba844af492ec2cc44449c5697b326919703bac031cae7f60')!;
-    expect(toHex(publicKeyOf(seed))).toBe('d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a');
+    expect(publicKeyOf(seed).toHex()).toBe(
+      'd75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a',
+    );
   });
 });
 
@@ -205,15 +207,15 @@ describe('the data folders', () => {
       const keys = NodeKeys.parse(JSON.parse(readFileSync(folder.keys, 'utf8')));
       const { genesis } = genesisFromJson(readFileSync(folder.genesis, 'utf8'));
       const member = genesis.members[config.member!]!;
-      expect(toHex(publicKeyOf(fromHex(keys.account!)!))).toBe(toHex(member.key));
-      expect(toHex(publicKeyOf(fromHex(keys.meter!)!))).toBe(toHex(member.meterKey));
+      expect(publicKeyOf(fromHex(keys.account!)!).toHex()).toBe(member.key.toHex());
+      expect(publicKeyOf(fromHex(keys.meter!)!).toHex()).toBe(member.meterKey.toHex());
       if (config.oracle !== null) {
-        expect(toHex(publicKeyOf(fromHex(keys.oracle!)!))).toBe(toHex(genesis.oracles[config.oracle]!));
+        expect(publicKeyOf(fromHex(keys.oracle!)!).toHex()).toBe(genesis.oracles[config.oracle]!.toHex());
       }
       expect(keys.regulator === null).toBe(!config.roles.includes('regulator'));
       expect(keys.feeder === undefined).toBe(!config.roles.includes('network-operator'));
       if (keys.feeder !== undefined)
-        expect(toHex(publicKeyOf(fromHex(keys.feeder)!))).toBe(toHex(genesis.feederKey));
+        expect(publicKeyOf(fromHex(keys.feeder)!).toHex()).toBe(genesis.feederKey.toHex());
       expect(statSync(folder.keys).mode & 0o777).toBe(SECRET_MODE);
       expect(config.household).toMatchObject({ battery: 'look-ahead', negotiation: 'concession' });
       expect(config.p2p.seeds).toHaveLength(3);

@@ -1,7 +1,6 @@
 /** The names of a testnet's nodes. Loads neither libp2p nor the manifest's schema, so that commands start quickly. */
 import { accountName } from '../../chain/protocol/accounts.ts';
 import type { HomeNames } from '../../chain/protocol/home-names.ts';
-import { toHex } from '../../platform/util/bytes.ts';
 import { deriveKeySeed, publicKeyOf } from './keys.ts';
 
 const BASE58 = '123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz';
@@ -16,7 +15,7 @@ export interface NamedNode {
 /** The libp2p peer id of an ed25519 public key. */
 function encodePeerId(publicKey: Uint8Array): string {
   let digits = '';
-  for (let rest = BigInt(`0x${PEER_ID_PREFIX}${toHex(publicKey)}`); rest > 0n; rest /= 58n) {
+  for (let rest = BigInt(`0x${PEER_ID_PREFIX}${publicKey.toHex()}`); rest > 0n; rest /= 58n) {
     digits = BASE58[Number(rest % 58n)] + digits;
   }
   return `1${digits}`;

@@ -89,8 +89,10 @@ export function equipHomes(
   seed: bigint,
 ): { home: Home; flexible?: FlexibleLoad[] }[] {
   const rng = createRng(deriveSeed(seed, 'devices'));
-  const [carStart, tankStart] = [rng.below(CAR_PATTERN.length), rng.below(TANK_EVERY)];
-  const [carCost, heaterCost] = [createShiftCosts(rng), createShiftCosts(rng)];
+  const carStart = rng.below(CAR_PATTERN.length);
+  const tankStart = rng.below(TANK_EVERY);
+  const carCost = createShiftCosts(rng);
+  const heaterCost = createShiftCosts(rng);
   let cars = rng.below(2);
   return homes.map((home, i) => {
     const flexible: FlexibleLoad[] = [];

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { checkGenesis, genesisRoot } from '../../chain/consensus/genesis.ts';
-import { toHex } from '../../platform/util/bytes.ts';
 import { buildGenesis } from './genesis.ts';
 import { createManifest } from './manifest.ts';
 import { parseManifest } from './manifest-file.ts';
@@ -22,7 +21,7 @@ describe('the size of a testnet', () => {
     const manifest = plan(preset, members);
 
     expect(manifest).not.toHaveProperty('quotas');
-    expect(toHex(genesisRoot(buildGenesis(manifest)))).toBe(hash);
+    expect(genesisRoot(buildGenesis(manifest)).toHex()).toBe(hash);
   });
 
   // A step holds 8192 orders and contracts: 19 each for 410 members, 8 each for 1010.

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { fromHex, toHex } from '../../platform/util/bytes.ts';
+import { fromHex } from '../../platform/util/bytes.ts';
 import { decryptSecret, encryptSecret, Keystore, passwordBytes } from './keystore.ts';
 import { iv, options, PASSWORD, SECRET, salt } from './testing/keystore-inputs.ts';
 
 describe('a keystore', () => {
   it('strips control characters from a password, and encodes it as UTF-8', () => {
-    expect(toHex(passwordBytes(PASSWORD))).toBe('7465737470617373776f7264f09f9491');
-    expect(toHex(passwordBytes('a b\u0000\u001f\u007f\u0080\u009f\u00a0c\r\n'))).toBe('6120622063');
+    expect(passwordBytes(PASSWORD).toHex()).toBe('7465737470617373776f7264f09f9491');
+    expect(passwordBytes('a b\u0000\u001f\u007f\u0080\u009f\u00a0c\r\n').toHex()).toBe('6120622063');
   });
 
   it('opens only with the right password, and not once a byte has changed', () => {
@@ -18,7 +18,7 @@ describe('a keystore', () => {
     changed.crypto.cipher.message = first + cipher.message.slice(1);
     expect(decryptSecret(changed, 'right')).toBeNull();
     // A file's trailing newline is not part of the password.
-    expect(toHex(decryptSecret(keystore, 'right\n')!)).toBe(SECRET);
+    expect(decryptSecret(keystore, 'right\n')!.toHex()).toBe(SECRET);
   });
 
   it('never uses a salt or an iv twice', () => {

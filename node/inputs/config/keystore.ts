@@ -10,7 +10,6 @@ import {
   timingSafeEqual,
 } from 'node:crypto';
 import * as z from 'zod';
-import { toHex } from '../../platform/util/bytes.ts';
 
 const hex = (bytes?: number) =>
   z.string().regex(bytes === undefined ? /^(?:[0-9a-f]{2})+$/ : new RegExp(`^[0-9a-f]{${bytes * 2}}$`));
@@ -101,8 +100,8 @@ function checksumOf(key: Buffer, ciphertext: Uint8Array): Buffer {
 }
 
 export function encryptSecret(secret: Uint8Array, password: string, options: EncryptOptions): Keystore {
-  const salt = options.salt ?? toHex(randomBytes(32));
-  const iv = options.iv ?? toHex(randomBytes(16));
+  const salt = options.salt ?? randomBytes(32).toHex();
+  const iv = options.iv ?? randomBytes(16).toHex();
   const kdf: KdfModule =
     options.kdf === 'pbkdf2'
       ? {
@@ -117,8 +116,8 @@ export function encryptSecret(secret: Uint8Array, password: string, options: Enc
   return {
     crypto: {
       kdf,
-      checksum: { function: 'sha256', params: {}, message: toHex(checksumOf(key, ciphertext)) },
-      cipher: { function: 'aes-128-ctr', params: { iv }, message: toHex(ciphertext) },
+      checksum: { function: 'sha256', params: {}, message: checksumOf(key, ciphertext).toHex() },
+      cipher: { function: 'aes-128-ctr', params: { iv }, message: ciphertext.toHex() },
     },
     description: options.description,
     pubkey: options.publicKey,

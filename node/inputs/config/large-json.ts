@@ -33,7 +33,8 @@ const refuseAt = (text: string, index: number, problem: string): JsonTextError =
 
 /** The text without comments, and with placeholders for long strings. Its lines keep their numbers. */
 function extractStrings(text: string): { outline: string; strings: string[] } {
-  const [parts, strings]: [string[], string[]] = [[], []];
+  const parts: string[] = [];
+  const strings: string[] = [];
   const starts = /\/\/.*|\/\*[\s\S]*?(?:\*\/|$)|(["'])/g;
   let copied = 0;
 

@@ -8,7 +8,8 @@ const SIDES = ['hv', 'lv'] as const;
 
 /** As in pandapower, a tap has no effect unless it has both a position and a neutral position. */
 function countSteps(row: Row, tap: 'tap' | 'tap2'): number {
-  const [position, neutral] = [`${tap}_pos`, `${tap}_neutral`];
+  const position = `${tap}_pos`;
+  const neutral = `${tap}_neutral`;
   if (row.cells[position] == null || row.cells[neutral] == null) return 0;
   return row.number(position) - row.number(neutral);
 }
@@ -30,10 +31,8 @@ function readTap({ fail }: Reader, row: Row): { hv: number; lv: number; shiftDeg
   const steps = countSteps(row, 'tap');
   if (side === undefined || steps === 0) return neutral;
 
-  const [percent, degrees] = [
-    steps * row.number('tap_step_percent', 0),
-    steps * row.number('tap_step_degree', 0),
-  ];
+  const percent = steps * row.number('tap_step_percent', 0);
+  const degrees = steps * row.number('tap_step_degree', 0);
   // From pandapower 3, a tap changer without a type has no effect.
   const earlierType = cells.tap_phase_shifter === true ? 'Ideal' : 'Ratio';
   const type = 'tap_changer_type' in cells ? cells.tap_changer_type : earlierType;
@@ -56,7 +55,8 @@ function readTap({ fail }: Reader, row: Row): { hv: number; lv: number; shiftDeg
 }
 
 export function readTransformer(reader: Reader, row: Row): Branch {
-  const [vkPercent, vkrPercent] = [row.positive('vk_percent'), row.number('vkr_percent')];
+  const vkPercent = row.positive('vk_percent');
+  const vkrPercent = row.number('vkr_percent');
   if (vkrPercent < 0 || vkrPercent > vkPercent) {
     throw reader.fail(`${row.label}: vkr_percent is ${vkrPercent}`, 'set it between 0 and vk_percent');
   }

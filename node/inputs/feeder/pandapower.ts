@@ -29,7 +29,8 @@ export interface PandapowerFile extends Pick<Reader, 'ids' | 'unsupplied'> {
 const LOAD_TABLES = ['load', 'asymmetric_load'];
 
 function requireSameVoltage({ buses, fail }: Reader, branch: Branch): Branch {
-  const [from, to] = [buses[branch.from]!.volts, buses[branch.to]!.volts];
+  const from = buses[branch.from]!.volts;
+  const to = buses[branch.to]!.volts;
   if (Math.abs(from / to - 1) < 1e-6) return branch;
   throw fail(
     `${branch.label} joins buses of ${from} V and ${to} V`,
@@ -38,7 +39,8 @@ function requireSameVoltage({ buses, fail }: Reader, branch: Branch): Branch {
 }
 
 function readLine(reader: Reader, row: Row): Branch {
-  const [km, parallel] = [row.number('length_km'), row.positive('parallel', 1)];
+  const km = row.number('length_km');
+  const parallel = row.positive('parallel', 1);
   if (km < 0 || row.number('r_ohm_per_km') < 0) {
     throw reader.fail(
       `${row.label} has a negative length or resistance`,
@@ -60,7 +62,8 @@ function readLine(reader: Reader, row: Row): Branch {
 }
 
 function readSwitch(reader: Reader, row: Row): Branch {
-  const [from, to] = [reader.findBus(row, 'bus')!, reader.findBus(row, 'element')!];
+  const from = reader.findBus(row, 'bus')!;
+  const to = reader.findBus(row, 'element')!;
   if (row.number('z_ohm', 0) !== 0) {
     throw reader.fail(
       `${row.label} has an impedance, which the feeder model lacks`,

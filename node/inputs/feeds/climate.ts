@@ -28,7 +28,8 @@ export interface Climate {
 /** Linear interpolation of a periodic table of mid-month values. */
 function monthly(table: readonly number[], utcMs: number): number {
   const date = new Date(utcMs);
-  const [year, month] = [date.getUTCFullYear(), date.getUTCMonth()];
+  const year = date.getUTCFullYear();
+  const month = date.getUTCMonth();
   const elapsed = (utcMs - Date.UTC(year, month)) / (Date.UTC(year, month + 1) - Date.UTC(year, month));
   return interpolate((index) => table[(index + 12) % 12]!, month + elapsed - 0.5);
 }

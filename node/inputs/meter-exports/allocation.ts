@@ -45,7 +45,8 @@ function suppliedColumn(
   rules: AllocationRules,
 ): Column | undefined {
   const differences = rules.surplus.flatMap(([totalPattern, surplusPattern]) => {
-    const [total = generation, surplus] = [find(columns, totalPattern), find(columns, surplusPattern)];
+    const total = find(columns, totalPattern) ?? generation;
+    const surplus = find(columns, surplusPattern);
     return surplus === undefined ? [] : [subtract(total, surplus)];
   });
   const [first] = differences;
@@ -61,7 +62,8 @@ type Flows = Partial<Record<'imported' | 'exported', Column | undefined>>;
 
 function findByRules(columns: readonly Column[], rules: AllocationRules, flows: Flows): Sources {
   const { imported, exported } = flows;
-  const [residual, shared] = [find(columns, rules.residual), find(columns, rules.shared)];
+  const residual = find(columns, rules.residual);
+  const shared = find(columns, rules.shared);
   const rest = imported ? columns.filter((column) => column !== shared) : columns;
   return {
     received: imported && (residual ? subtract(imported, residual) : shared),
@@ -71,7 +73,8 @@ function findByRules(columns: readonly Column[], rules: AllocationRules, flows: 
 
 function findByParts(file: ProfileFile, columns: readonly Column[], { imported, exported }: Flows): Sources {
   const part = (name: AllocationPart) => findPart(file, columns, name);
-  const [residual, surplus] = [part('residual'), part('surplus')];
+  const residual = part('residual');
+  const surplus = part('surplus');
   return {
     received: imported && (part('received') ?? (residual && subtract(imported, residual))),
     supplied: exported && (part('supplied') ?? (surplus && subtract(part('offered') ?? exported, surplus))),
@@ -88,7 +91,8 @@ export function findWrongSplit(file: ProfileFile, total: Column, isImport: boole
   let left = total;
   for (const part of parts) left = { ...total, values: combineValues(left, part, (a, b) => a - b) };
 
-  const [whole, rounding] = [valuesOf(total), 2 / scaleOf(total.unit ?? 'kWh')];
+  const whole = valuesOf(total);
+  const rounding = 2 / scaleOf(total.unit ?? 'kWh');
   const i = valuesOf(left).findIndex(
     (value, k) => (parts.length === 2 ? Math.abs(value) : -value) > rounding + 0.01 * whole[k]!,
   );

@@ -53,7 +53,8 @@ export function matchesFiles(pattern: string, path: string): boolean {
   const patterns = namesOf(pattern.replace(/^\.\//, ''));
   const names = namesOf(resolve(path).replaceAll(sep, '/')).slice(-patterns.length);
   return patterns.every((one, i) => {
-    const [name = '', [first = '', ...pieces]] = [names[i], one.split('*')];
+    const name = names[i] ?? '';
+    const [first = '', ...pieces] = one.split('*');
     const last = pieces.pop();
     if (last === undefined || !name.startsWith(first)) return name === one;
     let at = first.length;

@@ -139,7 +139,8 @@ function intervalEnergy(
     timeline.stampMs === timeline.startMs &&
     (file.layout.states || isIrregular([...timeline.startMs]));
   const intervals: Interval[] = [];
-  let [previous, repeats] = [-1, 0];
+  let previous = -1;
+  let repeats = 0;
   for (const [i, value] of values.entries()) {
     const startMs = timeline.startMs[i]!;
     const nextMs = timeline.startMs[i + 1] ?? timeline.endMs[i]!;

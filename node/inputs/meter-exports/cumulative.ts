@@ -8,8 +8,11 @@ import { isPower, type ProfileUnit, scaleOf } from './units.ts';
 
 export function trendOf({ values }: Column) {
   const all = values instanceof TableError ? new Float64Array() : values;
-  const [known, rises] = [new Float64Array(all.length), new Float64Array(all.length)];
-  let [count, risen, falls] = [0, 0, 0];
+  const known = new Float64Array(all.length);
+  const rises = new Float64Array(all.length);
+  let count = 0;
+  let risen = 0;
+  let falls = 0;
   for (let i = 0; i < all.length; i++) {
     const value = all[i]!;
     if (Number.isNaN(value)) continue;

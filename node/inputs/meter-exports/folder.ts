@@ -129,7 +129,8 @@ function directed(download: Download, siblings: readonly Download[], notices: Se
 /** For each channel in which two downloads overlap in time, their two series. */
 function listOverlaps(a: Download, b: Download): [Series, Series][] {
   return CHANNELS.flatMap((channel) => {
-    const [x, y] = [a.channels[channel]?.series, b.channels[channel]?.series];
+    const x = a.channels[channel]?.series;
+    const y = b.channels[channel]?.series;
     return x && y && overlaps(periodOf(x), periodOf(y)) ? [[x, y]] : [];
   });
 }
@@ -227,7 +228,8 @@ function findDirections(
   group: readonly Download[],
   read: (downloads: readonly Download[], direction?: Channel) => FoundMeter['flows'],
 ): Pick<FoundMeter, 'flows' | 'guessed' | 'direct'> {
-  const [flows, guessed] = [read(group), listGuessedSeries(group)];
+  const flows = read(group);
+  const guessed = listGuessedSeries(group);
 
   const direct: FoundMeter['direct'] = (direction) => {
     if (direction === undefined) return flows;

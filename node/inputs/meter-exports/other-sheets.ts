@@ -11,7 +11,8 @@ const isCoarse = ({ timeline: { startMs, endMs } }: Column): boolean =>
 /** Whether `fine` has energy of the same direction and time as `coarse`, in short intervals. */
 function refines(fine: Column, coarse: Column): boolean {
   const { startMs, endMs } = coarse.timeline;
-  const [fromMs, toMs] = [Math.min(startMs[0]!, startMs.at(-1)!), Math.max(endMs[0]!, endMs.at(-1)!)];
+  const fromMs = Math.min(startMs[0]!, startMs.at(-1)!);
+  const toMs = Math.max(endMs[0]!, endMs.at(-1)!);
 
   return (
     ![fine.role, coarse.role].includes('other') &&

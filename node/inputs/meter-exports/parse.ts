@@ -218,7 +218,8 @@ function readContent(path: string, cells: ReturnType<typeof readCells>, options:
   const table = findTable(grid);
   const times = timeColumnsOf(table);
   const rows = groupRows(table, times.all, options.knownIds);
-  const [layoutName, notices] = [nameCells(cells), new Set(rows.notices)];
+  const layoutName = nameCells(cells);
+  const notices = new Set(rows.notices);
   return { path, layoutName, raw, grid, table, layout, units, times, rows, notices, voided: new Set() };
 }
 

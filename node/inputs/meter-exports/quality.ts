@@ -47,7 +47,8 @@ export function readQuality(
   statusColumns: readonly number[],
   numbers: readonly (number | null)[],
 ) {
-  const [missing, estimated] = [new Set<number>(), new Set<number>()];
+  const missing = new Set<number>();
+  const estimated = new Set<number>();
   const notices: string[] = [];
   const filled = [...numbers.keys()].filter((index) => numbers[index] !== null);
   const zeroCount = numbers.filter((value) => value === 0).length;

@@ -27,7 +27,8 @@ function seldomFalls(column: Column): boolean {
 /** The sum of tariffs, at the times for which each has a reading. */
 function sumReadings(columns: readonly Column[], unit?: ProfileUnit): RegisterReading[] {
   const [first, ...others] = columns.map((column) => {
-    const [times, scale] = [column.timeline.stampMs, scaleOf(unit ?? column.unit ?? 'kWh')];
+    const times = column.timeline.stampMs;
+    const scale = scaleOf(unit ?? column.unit ?? 'kWh');
     return Array.from(numbersOf(column), (value, i) => ({ atMs: times[i]!, wh: value * scale }));
   });
   const byTime = others.map((readings) => new Map(readings.map(({ atMs, wh }) => [atMs, wh])));
@@ -50,7 +51,8 @@ function moveToBounds(readings: RegisterReading[], { startMs, endMs }: Series): 
   let next = 1;
   return [...Float64Array.from(bounds).sort()].flatMap((atMs) => {
     while (next + 1 < sound.length && sound[next]!.atMs < atMs) next++;
-    const [a, b] = [sound[next - 1], sound[next]];
+    const a = sound[next - 1];
+    const b = sound[next];
     if (!a || !b || atMs < a.atMs || atMs > b.atMs || b.wh < a.wh) return [];
     return { atMs, wh: a.wh + ((b.wh - a.wh) * (atMs - a.atMs)) / (b.atMs - a.atMs) };
   });

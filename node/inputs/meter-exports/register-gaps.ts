@@ -65,7 +65,8 @@ const sumHours = (periods: readonly Period[]): number =>
 
 /** The intervals of a period, with 0 in those that are missing. */
 function listRows({ values, stepMs, rows }: Comparison, period: Period) {
-  const [startMs, endMs] = [Math.max(period.startMs, rows.startMs), Math.min(period.endMs, rows.endMs)];
+  const startMs = Math.max(period.startMs, rows.startMs);
+  const endMs = Math.min(period.endMs, rows.endMs);
   const near = sliceSeries(values, { startMs, endMs });
   const given = (near ? intervalsOf(near) : []).filter((own) => startMs <= own.startMs && own.endMs <= endMs);
   const gaps = near ? missingIn(near, { startMs, endMs }) : [{ startMs, endMs }];
@@ -79,7 +80,8 @@ function listRows({ values, stepMs, rows }: Comparison, period: Period) {
 function sumSteps(comparison: Comparison, steps: readonly RegisterStep[]) {
   const period = { startMs: steps[0]!.startMs, endMs: steps.at(-1)!.endMs };
   const rows = listRows(comparison, period);
-  const [riseWh, valuesWh] = [sumBy(steps, (step) => step.riseWh), sumBy(steps, (step) => step.valuesWh)];
+  const riseWh = sumBy(steps, (step) => step.riseWh);
+  const valuesWh = sumBy(steps, (step) => step.valuesWh);
   const isOwn = steps.every((step) => step.isOwn);
 
   const count = Math.max(1, rows.all.length - rows.holes.length);
@@ -169,7 +171,8 @@ function placeLacking(comparison: Comparison, stretch: Stretch): Interval[] {
   if (isAhead || weight === 0 || stretch.parts.length === 1) return spread(comparison, chosen, lackingWh);
 
   return stretch.parts.flatMap((part) => {
-    const [wh, last] = [(lackingWh * weigh(part)) / weight, part.holes.slice(-1)];
+    const wh = (lackingWh * weigh(part)) / weight;
+    const last = part.holes.slice(-1);
     const isLive = digitWh <= FINE_DIGIT_WH && part.missing.length === 0 && wh <= highestW * sumHours(last);
     return spread(comparison, isLive ? last : part.holes, wh);
   });
@@ -224,7 +227,8 @@ export function fillFromRegister(
     estimate: createEstimator(values, stepMs),
   };
 
-  const [idle, placed]: [Interval[][], Interval[][]] = [[], []];
+  const idle: Interval[][] = [];
+  const placed: Interval[][] = [];
   for (const stretch of listStretches(comparison)) {
     const { missing, lackingWh, differs } = stretch;
     const hasOverload = overloads.some((own) => overlaps(own, stretch));

@@ -125,7 +125,8 @@ function findOldReading(
   // A daily register lets a day's values pass at either end of an outage.
   const lengths = times.map((startMs, i) => {
     const endMs = times[i + 1] ?? readings.at(-1)!.atMs;
-    const [fromMs, toMs] = [startMs + DAY_MS + HOUR_MS, endMs - DAY_MS - HOUR_MS];
+    const fromMs = startMs + DAY_MS + HOUR_MS;
+    const toMs = endMs - DAY_MS - HOUR_MS;
     return fromMs < toMs && measure(values, fromMs, toMs).wh > digitWh ? endMs - startMs : 0;
   });
   const longestMs = lengths.reduce((most, ms) => Math.max(most, ms));
@@ -186,7 +187,8 @@ export function joinRegister(
   const moves = isLone ? readings.filter(isMove) : [old ?? [], placeMoves(later, values, factor)].flat();
 
   const steps = listSteps(moves).map(({ startMs, endMs, wh }, i) => {
-    const [riseWh, valuesWh] = [factor * wh, measure(values, startMs, endMs).wh];
+    const riseWh = factor * wh;
+    const valuesWh = measure(values, startMs, endMs).wh;
     const readingWh = moves[i + 1]!.wh;
     const isOwn = ownPeriods.some((own) => overlaps(own, { startMs, endMs }));
 

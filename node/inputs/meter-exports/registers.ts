@@ -71,7 +71,8 @@ function addLower(kept: RegisterReading[], reading: RegisterReading): void {
   let last = kept.length - 1;
   while (last > 0 && kept[last]!.wh > reading.wh && kept[last - 1]!.wh <= kept[last]!.wh) last--;
 
-  const [soundWh, highestWh] = [kept[last]!.wh, kept.at(-1)!.wh];
+  const soundWh = kept[last]!.wh;
+  const highestWh = kept.at(-1)!.wh;
   const undoesJump =
     soundWh > 0 && soundWh <= reading.wh && kept[last + 1]!.wh - soundWh > (highestWh - reading.wh) / 2;
   if (isReplaced(highestWh, reading.wh) && !undoesJump) {

@@ -211,7 +211,8 @@ export function combine(parts: readonly Series[], join: (wh: (number | null)[]) 
   const periods = parts.map(periodOf);
   const intervals: Interval[] = [];
   for (let i = 1; i < cuts.length; i++) {
-    const [startMs, endMs] = [cuts[i - 1]!, cuts[i]!];
+    const startMs = cuts[i - 1]!;
+    const endMs = cuts[i]!;
     const values = parts.map((part, k) => {
       if (periods[k]!.endMs <= startMs || periods[k]!.startMs >= endMs) return null;
       const { wh, coveredMs } = measure(part, startMs, endMs);
@@ -238,7 +239,8 @@ export function mergeSeries(parts: readonly Series[]): {
   conflicts: number;
 } {
   if (parts.length === 1) return { series: parts[0]!, overlaps: 0, conflicts: 0 };
-  let [overlaps, conflicts] = [0, 0];
+  let overlaps = 0;
+  let conflicts = 0;
   const oldestFirst = parts.toSorted((a, b) => periodOf(a).endMs - periodOf(b).endMs);
   const series = combine(oldestFirst, (values) => {
     const known = values.filter((wh) => wh !== null);

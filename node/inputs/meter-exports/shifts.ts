@@ -34,10 +34,14 @@ const ripples = (days: Days): Days =>
   days.map((day) => day.map((wh, i) => 2 * wh - day[i - 1]! - day[i + 1]!));
 
 function correlation(a: Days, b: Days, lag: number): number {
-  let [product, squaresA, squaresB, count] = [0, 0, 0, 0];
+  let product = 0;
+  let squaresA = 0;
+  let squaresB = 0;
+  let count = 0;
   for (const [d, day] of a.entries()) {
     for (let i = 0; i < day.length; i++) {
-      const [x, y] = [day[i]!, b[d]![i - lag]!];
+      const x = day[i]!;
+      const y = b[d]![i - lag]!;
       if (!Number.isFinite(x + y) || (x === 0 && y === 0)) continue;
       product += x * y;
       squaresA += x * x;
@@ -76,8 +80,11 @@ export function generationShift(series: Series, reference: Series, timeZone: str
   const stride = Math.ceil(dayCount / MAX_DAYS);
   const midnights: number[] = [];
   for (let day = 0; day < dayCount; day += stride) midnights.push(firstMs + day * DAY_MS);
-  const [a, b] = [daysOf(series, midnights, stepMs), daysOf(reference, midnights, stepMs)];
-  const [ripplesA, ripplesB, most] = [ripples(a), ripples(b), MAX_SHIFT_MS / stepMs];
+  const a = daysOf(series, midnights, stepMs);
+  const b = daysOf(reference, midnights, stepMs);
+  const ripplesA = ripples(a);
+  const ripplesB = ripples(b);
+  const most = MAX_SHIFT_MS / stepMs;
   const scores = Array.from({ length: 2 * most + 1 }, (_, i) => correlation(ripplesA, ripplesB, i - most));
   const best = Math.max(...scores);
   if (scores[most]! > best / 2) return undefined;

@@ -58,7 +58,8 @@ function findMovements(values: Float64Array, bounds: Float64Array, step: 1 | -1)
 
   // Walking against the direction gives each position what lies ahead of it in one pass.
   let ahead = { at: Number.NaN, rise: Number.NaN, explained: 0 };
-  let [known, unjudged] = [Number.NaN, 0];
+  let known = Number.NaN;
+  let unjudged = 0;
   for (let k = 0; k < values.length; k++) {
     const i = step === 1 ? values.length - 1 - k : k;
     const [near, far] = step === 1 ? [bounds[i]!, bounds[i + 1]!] : [bounds[i + 1]!, bounds[i]!];
@@ -83,10 +84,12 @@ export function findStillStretches(
 ): Stretch[] {
   const rises = listRises(bounds);
   const { factor, rounding, usualRise, secondLargest } = compareRises(values, rises);
-  const [before, after] = [findMovements(values, bounds, -1), findMovements(values, bounds, 1)];
+  const before = findMovements(values, bounds, -1);
+  const after = findMovements(values, bounds, 1);
 
   const judge = (first: number, end: number): Stretch['kind'] => {
-    const [earlier, later] = [before[first]!.rise, after[first]!.rise];
+    const earlier = before[first]!.rise;
+    const later = after[first]!.rise;
 
     // During an outage a portal may write 0 for the register, or repeat its last reading and catch up afterwards.
     if (earlier < 0 || later < 0 || later - factor * after[first]!.explained > rounding) return 'outage';

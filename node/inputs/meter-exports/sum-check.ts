@@ -35,12 +35,14 @@ function accumulate({ startMs, endMs, wh }: Series, sign: number, cutWh: number)
 export function listMismatches(series: Series, register: MeterRegister, steps = register.steps) {
   const toleranceWh = computeToleranceWh(register);
   const cutWh = Math.min(FINE_DIGIT_WH, findDigit(register.values.wh)) / 2;
-  const [most, least] = [accumulate(series, 1, cutWh), accumulate(series, -1, cutWh)];
+  const most = accumulate(series, 1, cutWh);
+  const least = accumulate(series, -1, cutWh);
 
   // A reading counts give or take an hour. Beyond the rows, an hour may be like the highest, and so may each day.
   const findPeakWh = (ms: number) =>
     series.startMs.reduce((peak, own) => Math.max(peak, most(own + ms) - most(own)), 0);
-  const [hourWh, dayWh] = [findPeakWh(HOUR_MS), findPeakWh(DAY_MS + HOUR_MS)];
+  const hourWh = findPeakWh(HOUR_MS);
+  const dayWh = findPeakWh(DAY_MS + HOUR_MS);
   const beyond = (ms: number) =>
     Math.min(dayWh * Math.max(1, ms / DAY_MS), (hourWh * Math.max(0, ms)) / HOUR_MS);
   const { rows } = register;
@@ -49,7 +51,8 @@ export function listMismatches(series: Series, register: MeterRegister, steps = 
   const found: (Period & { isLacking: boolean })[] = [];
   let behind = { wh: 0, atMs: 0 };
   let ahead = behind;
-  let [countedWh, lastMs] = [0, Number.NaN];
+  let countedWh = 0;
+  let lastMs = Number.NaN;
   for (const { startMs, endMs, riseWh } of steps.filter(({ isChange }) => !isChange)) {
     const lowWh = countedWh - most(startMs - HOUR_MS) + beyond(rows.startMs - startMs + HOUR_MS);
     const highWh = countedWh - least(startMs + HOUR_MS);

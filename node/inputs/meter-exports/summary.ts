@@ -30,7 +30,8 @@ function gridFlows({ channels }: Meter) {
   if (channels.import || (channels.export && !(channels.load && channels.pv)))
     return { importWh: excessWh(channels.import?.series), exportWh: excessWh(channels.export?.series) };
 
-  const [load, pv] = [channels.load?.series, isPerKwp(channels.pv?.unit) ? undefined : channels.pv?.series];
+  const load = channels.load?.series;
+  const pv = isPerKwp(channels.pv?.unit) ? undefined : channels.pv?.series;
   return { importWh: excessWh(load, pv), exportWh: excessWh(pv, load) };
 }
 

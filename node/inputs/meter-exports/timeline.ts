@@ -94,7 +94,8 @@ function checkYears(periods: readonly RowPeriod[]): void {
   const usualMs = usualDistance(times);
   for (let i = 1; i < times.length; i++) {
     const gapMs = times[i]! - times[i - 1]!;
-    const [beforeMs, afterMs] = [times[i - 1]! - times[0]!, times.at(-1)! - times[i]!];
+    const beforeMs = times[i - 1]! - times[0]!;
+    const afterMs = times.at(-1)! - times[i]!;
     const isStray = gapMs > YEAR_GAP_MS && gapMs > 20 * usualMs && Math.min(beforeMs, afterMs) <= 2 * DAY_MS;
     if (!isStray && gapMs < MAX_GAP_MS && times[i]! - times[0]! < MAX_SPAN_MS) continue;
     const { line, ms } = periods[beforeMs < afterMs ? i - 1 : i]!;
@@ -157,7 +158,8 @@ function buildTimeline(
     axis.marks === 'period'
       ? [stamps, periods.map(({ ms, lengthMs }) => ms + lengthMs)]
       : boundsOf(stamps, axis.marks);
-  const [startMs, endMs] = [new Float64Array(starts), new Float64Array(ends)];
+  const startMs = new Float64Array(starts);
+  const endMs = new Float64Array(ends);
   const offsetAt = (period: RowPeriod | undefined) =>
     period === undefined
       ? 0

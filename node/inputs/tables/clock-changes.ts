@@ -25,7 +25,8 @@ export function findLateRepeats(walls: readonly number[], timeZone: string): Map
   );
   if (late.length === 0 || late.some(([, delayMs]) => delayMs > MINUTE_MS)) return new Map();
 
-  const [resolve, stamped] = [wallClockResolver(timeZone), new Set(walls)];
+  const resolve = wallClockResolver(timeZone);
+  const stamped = new Set(walls);
   const isRepeat = (wallMs: number) =>
     stamped.has(wallMs) && [wallMs, wallMs - 1].some((ms) => resolve(ms).length === 2);
   return new Map(late.every(([i, delayMs]) => isRepeat(walls[i]! - delayMs)) ? late : []);

@@ -88,7 +88,9 @@ function createRowCollector() {
   let rows: Row[] = [];
   let cells: SheetCell[] = [];
   let ranges: MergedRange[] = [];
-  let [line, column, cellCount] = [1, 0, 0];
+  let line = 1;
+  let column = 0;
+  let cellCount = 0;
 
   return {
     /** Notes the size of the next cell. Neighbours of one column's width may be written as repeats. */

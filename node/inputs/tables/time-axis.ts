@@ -129,7 +129,8 @@ function toInstants(
   const instants = new Array<number | null>(walls.length);
   let previousMs = Number.NEGATIVE_INFINITY;
   for (const i of oldestFirst) {
-    const [wallMs, { offsetMs }] = [walls[i]!, cells[i]!.start];
+    const wallMs = walls[i]!;
+    const { offsetMs } = cells[i]!.start;
     const [early = null, late = early] = offsetMs === undefined ? resolve(wallMs) : [wallMs - offsetMs];
     const isRepeated = firstRow.get(wallMs) !== lastRow.get(wallMs);
     const isLate = isRepeated ? firstRow.get(wallMs) !== i : early !== null && early <= previousMs;

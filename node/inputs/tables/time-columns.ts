@@ -110,7 +110,8 @@ export function findTimeColumns(table: Table): TimeColumns {
   );
   const numbered = (pattern: RegExp) =>
     columns.findIndex(({ words, isNumber }) => isNumber && pattern.test(words) && !QUANTITY.test(words));
-  const [hour, period] = [numbered(HOUR), numbered(PERIOD)];
+  const hour = numbered(HOUR);
+  const period = numbered(PERIOD);
   const usesNumbers = !date.hasClock && !date.hasOffset && clock === undefined;
   return {
     date: date.index,

@@ -80,7 +80,8 @@ function compileFormat(format: string): (text: string) => string | undefined {
     const match = text.length > MAX_LENGTH ? null : pattern.exec(text);
     if (match === null) return undefined;
 
-    const [start, end]: [Fields, Fields] = [{}, {}];
+    const start: Fields = {};
+    const end: Fields = {};
     for (const [i, field] of fields.entries()) (field in start ? end : start)[field] = match[i + 1]!;
     if (!isRange) return writeTime(start);
     const endText = writeTime({ ...start, ...end });

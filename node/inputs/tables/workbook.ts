@@ -126,7 +126,10 @@ function readRows(book: Workbook, part: string | undefined): readonly Row[] {
   const rows: Row[] = [];
   const ranges: MergedRange[] = [];
   let cells: SheetCell[] = [];
-  let [line, column, cellCount, content] = [0, -1, 0, ''];
+  let line = 0;
+  let column = -1;
+  let cellCount = 0;
+  let content = '';
   walk(book.zip, part, ({ name, attributes, text }, parent) => {
     if (name === 'v' || (name === 't' && parent?.name !== 'rPh')) content += text;
     if (name === 'c') {

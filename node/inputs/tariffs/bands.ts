@@ -47,7 +47,8 @@ function chainBandsOf({ days, from = '00:00', until = '24:00', buyPerKwh }: Writ
     fromMinute < untilMinute
       ? [{ weekdays, fromMinute, untilMinute, energyMicroEurPerKwh: toMicro(buyPerKwh) }]
       : [];
-  const [start, end] = [minuteOf(from), minuteOf(until)];
+  const start = minuteOf(from);
+  const end = minuteOf(until);
   return start < end ? band(start, end) : [...band(start, DAY_MINUTES), ...band(0, end)];
 }
 

@@ -16,7 +16,8 @@ function offsetsOf(timeZone: string, fromMs: number, untilMs: number): LocalCale
   const minutesAt = (utcMs: number) => Math.round(offsetMsAt(utcMs, timeZone) / MINUTE_MS) || 0;
   const offsets = [{ fromMs, offsetMinutes: minutesAt(fromMs) }];
   for (let probeMs = fromMs; probeMs < untilMs; probeMs += PROBE_MS) {
-    let [beforeMs, afterMs] = [probeMs, probeMs + PROBE_MS];
+    let beforeMs = probeMs;
+    let afterMs = probeMs + PROBE_MS;
     const offsetMinutes = minutesAt(afterMs);
     if (offsetMinutes === offsets.at(-1)!.offsetMinutes) continue;
     while (afterMs - beforeMs > MINUTE_MS) {

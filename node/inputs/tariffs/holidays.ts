@@ -14,7 +14,9 @@ const dateOf = (day: number) => utcTime(day * DAY_MS);
 function dateRule(rule: string): DayTest | null {
   const match = /^(?:(\d{4})-)?(\d\d)-(\d\d)$/.exec(rule);
   if (match === null) return null;
-  const [year, month, dayOfMonth] = [Number(match[1] ?? LEAP_YEAR), Number(match[2]), Number(match[3])];
+  const year = Number(match[1] ?? LEAP_YEAR);
+  const month = Number(match[2]);
+  const dayOfMonth = Number(match[3]);
   const isAnniversary: DayTest = (day) => dateOf(day).month === month && dateOf(day).day === dayOfMonth;
   const once = daysFromCivil(year, month, dayOfMonth);
   if (!isAnniversary(once)) return null;

@@ -31,7 +31,8 @@ export const isEligible = (members: number): boolean => members > 1;
 /** Credits `amount` pro rata. Rounding the running total leaves no remainder. */
 function distribute(accounts: bigint[], amount: bigint, weights: readonly number[]): void {
   const total = BigInt(sum(weights));
-  let [weight, paid] = [0, 0n];
+  let weight = 0;
+  let paid = 0n;
   for (const [member, own] of weights.entries()) {
     weight += own;
     const due = (amount * BigInt(weight)) / total;
@@ -47,7 +48,8 @@ function addHour(incentive: Incentive, spec: IncentiveSpec, steps: readonly Mete
     accounts.map((_, member) =>
       sum(steps.map((step) => Math.max(0, sign * (step.netImportWh[member] ?? 0)))),
     );
-  const [importsWh, exportsWh] = [flows(1), flows(-1)];
+  const importsWh = flows(1);
+  const exportsWh = flows(-1);
   const sharedWh = Math.min(sum(importsWh), sum(exportsWh));
   if (sharedWh === 0 || !isEligible(accounts.length)) return;
 

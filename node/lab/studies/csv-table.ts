@@ -11,7 +11,8 @@ interface CsvTable<Row> {
 export function defineCsvTable<Row>(
   columns: Record<string, (row: Row) => CsvCell | undefined>,
 ): CsvTable<Row> {
-  const [names, cells] = [Object.keys(columns), Object.values(columns)];
+  const names = Object.keys(columns);
+  const cells = Object.values(columns);
   const listCells = (row: Row) => cells.map((cell) => cell(row));
   return {
     header: csvText(names, []),

@@ -7,7 +7,8 @@ const QUANTITIES = ['import', 'export', 'received', 'supplied'] as const;
 /** Such as "import 12.000 kWh, now 9.500"; undefined if no total differs. */
 export function describeEnergyChange(before: Energy, after: Energy): string | undefined {
   const changes = QUANTITIES.flatMap((name) => {
-    const [billedWh, wh] = [before[`${name}Wh`], after[`${name}Wh`]];
+    const billedWh = before[`${name}Wh`];
+    const wh = after[`${name}Wh`];
     return billedWh === wh ? [] : `${name} ${kwhText(billedWh)} kWh, now ${kwhText(wh)}`;
   });
   return changes.length === 0 ? undefined : changes.join('; ');

@@ -45,7 +45,8 @@ export function readListAmount(
   column: number,
   currency: string,
 ): { cents: number; unroundedCents: number } {
-  const [cell, text] = [row.cells[column], textAt(row, column)];
+  const cell = row.cells[column];
+  const text = textAt(row, column);
 
   const isRounded = typeof cell === 'number' && row.roundedColumns?.includes(column);
   if (isRounded && parseCents(text, currency) === null) {

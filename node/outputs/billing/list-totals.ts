@@ -54,7 +54,8 @@ function isMergedTotal(list: PaymentList, row: Row, groups: readonly (readonly R
 /** Whether the last row holds the total. It is checked, because a wrong total may hide a payment without a member. */
 function isClosingTotal(list: PaymentList, row: Row, payments: readonly Row[]): boolean {
   const { columns } = list;
-  const [member, amount] = [textAt(row, columns.member), textAt(row, columns.amount)];
+  const member = textAt(row, columns.member);
+  const amount = textAt(row, columns.amount);
   const own = keepOwnCells(row);
 
   const isBare = amount !== '' && own.cells.filter((cell) => cell !== '').length === 1;

@@ -123,7 +123,8 @@ export class MailServer {
 
   async send(message: MailComposerOptions): Promise<Delivery> {
     const mail = new MailComposer(message).compile();
-    const [envelope, bytes] = [mail.getEnvelope(), await mail.build()];
+    const envelope = mail.getEnvelope();
+    const bytes = await mail.build();
 
     const use = this.#connection === null ? 'nothing' : this.#use;
     let failure = await this.#transmit(envelope, bytes);

@@ -96,7 +96,8 @@ export function mailsOf(
 
 function messageOf({ view, attachment, note, to }: Mail, sender: string) {
   const { title, period, due, notices, speaker } = view;
-  const [issuer, name] = [view.issuer[0]!, view.recipient[0]!];
+  const issuer = view.issuer[0]!;
+  const name = view.recipient[0]!;
   const details = [due.headline, due.text, ...due.fields.map((field) => `${field.name}: ${field.value}`)]
     .filter(Boolean)
     .join('\n');
@@ -172,7 +173,8 @@ async function sendMail<T extends Mail>(
   sender: string,
   isRepeat: boolean,
 ): Promise<T> {
-  const [marker, message] = [mail.marker, messageOf(mail, sender)];
+  const marker = mail.marker;
+  const message = messageOf(mail, sender);
   const before = isRepeat && existsSync(marker) ? readFileSync(marker) : null;
   if (!claim(marker, isRepeat)) return { ...mail, status: statusOf(marker, mail.to, false) };
 

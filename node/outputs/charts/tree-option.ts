@@ -40,7 +40,8 @@ export function treeOption(chart: TreeChart, theme: Theme): EChartsCoreOption {
     lineStyle: { color: colour, width: (isDense ? 1 : 2) + group, cap: 'round' },
     data: nodes.flatMap(({ parent, x, linkGroup }, node) => {
       if (parent === null || linkGroup !== group) return [];
-      const [start, lane] = [nodes[parent]!.x, lanes[node]];
+      const start = nodes[parent]!.x;
+      const lane = lanes[node];
       return [
         [start, lanes[parent]],
         [start, lane],

@@ -23,6 +23,7 @@ export default defineConfig({
         find: /^@chainsafe\/as-sha256$/,
         replacement: fileURLToPath(new URL('./pages/ledger/sha256.ts', import.meta.url)),
       },
+      { find: /^\.(.*\/util)?\/hex\.ts$/, replacement: fileURLToPath(new URL('./hex.ts', import.meta.url)) },
     ],
   },
   server: {

@@ -2,7 +2,6 @@
 import { accountName } from '../../chain/protocol/accounts.ts';
 import { listWitnesses, type ProvenFile, type UnprovenQuorum } from '../../chain/protocol/proof-check.ts';
 import type { Result } from '../../daemon/rpc/schema/methods.ts';
-import { toHex } from '../../platform/util/bytes.ts';
 
 type Row = Pick<Result<'chain_getProof'>, 'blockHeight' | 'finalityMissing'>;
 
@@ -38,7 +37,7 @@ export function finalityLines(verdict: ProvenFile): string[] {
       ? ['ask for a new proof of the final block, or compare the block hash with a node that you trust']
       : untrustedCheckpoints.map(
           (id) =>
-            `the file cites recovery checkpoint ${toHex(id)}; only if your regulators signed that hash, verify again with --checkpoint`,
+            `the file cites recovery checkpoint ${id.toHex()}; only if your regulators signed that hash, verify again with --checkpoint`,
         )),
   ];
 }

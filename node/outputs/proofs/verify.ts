@@ -7,7 +7,6 @@ import {
   type ProvenFile,
 } from '../../chain/protocol/proof-check.ts';
 import { loadVerifier } from '../../platform/crypto/ed25519.ts';
-import { toHex } from '../../platform/util/bytes.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { usageError } from '../../platform/util/usage-error.ts';
 import { describeUnprovenQuorum, finalityLines } from './finality-notes.ts';
@@ -62,11 +61,11 @@ export function requireProof(
 ): ProvenFile {
   const checked = checkProofText(text, rules);
   if (!checked.ok) throw invalidProof(checked.check, checked.where, checked.message);
-  if (genesisRoot !== null && toHex(genesisRoot) !== toHex(checked.genesisRoot)) {
+  if (genesisRoot !== null && genesisRoot.toHex() !== checked.genesisRoot.toHex()) {
     throw invalidProof(
       'genesis',
       'genesisRoot',
-      `is ${toHex(checked.genesisRoot)}, which belongs to another community`,
+      `is ${checked.genesisRoot.toHex()}, which belongs to another community`,
     );
   }
   return checked;

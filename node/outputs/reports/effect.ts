@@ -152,7 +152,8 @@ const WORSE_OFF: Figure = {
 
 /** A figure without and with the policy, and its change; null if either side lacks it. */
 function compareFigure(figure: Figure, { withoutPolicy, withPolicy }: PolicyEffect): string[] | null {
-  const [before, after] = [figure.read(withoutPolicy), figure.read(withPolicy)];
+  const before = figure.read(withoutPolicy);
+  const after = figure.read(withPolicy);
   if (before === null || after === null) return null;
   return [figure.format(before), figure.format(after), figure.formatChange(before, after, withoutPolicy)];
 }

@@ -61,7 +61,8 @@ export function comparePeaks(source: PeakSource): PeakComparison[] {
 
   return (['import', 'export'] as const).map((direction) => {
     const key = direction === 'import' ? 'peakImportWh' : 'peakExportWh';
-    const [withWh, withoutWh] = [effect?.withPolicy[key] ?? null, effect?.withoutPolicy[key] ?? null];
+    const withWh = effect?.withPolicy[key] ?? null;
+    const withoutWh = effect?.withoutPolicy[key] ?? null;
     const figures = {
       direction,
       kw: toKw(peaks[`${direction}Wh`]),

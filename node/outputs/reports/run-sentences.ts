@@ -124,7 +124,8 @@ export function describeEnergy({ overview, figures, outcome }: RunResult): strin
     gridExportWh: exportWh,
     batteryLevelChangeWh: levelChangeWh,
   } = overview;
-  const [sharedWh, importWh] = [figures.sharedWh!, figures.gridImportWh!];
+  const sharedWh = figures.sharedWh!;
+  const importWh = figures.gridImportWh!;
   const metered = [
     `They got ${formatKwh(sharedWh)} kWh from each other, and ${formatKwh(importWh)} from the grid.`,
     ...(exportWh === null ? [] : [`They exported ${formatKwh(exportWh)}.`]),

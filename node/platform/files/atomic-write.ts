@@ -190,7 +190,8 @@ export function removeTemporaryFiles(path: string): void {
 
   atEntry(path, (entry, owner) => {
     const target = owner === null ? followLinks(entry) : entry;
-    const [dir, base] = [dirname(target), basename(target)];
+    const dir = dirname(target);
+    const base = basename(target);
     if (!existsSync(dir)) return;
     for (const name of readdirSync(dir)) {
       if (name.startsWith(base) && TEMPORARY_SUFFIX.test(name.slice(base.length))) rmSync(join(dir, name));

@@ -12,7 +12,12 @@ function textField(text: string, isQuoted: boolean): string {
   return (isQuoted && text !== '') || NEEDS_QUOTES.test(text) ? `"${safe.replaceAll('"', '""')}"` : safe;
 }
 
-const [COMMA, LINE_FEED, QUOTE, MINUS, POINT, ZERO] = [44, 10, 34, 45, 46, 48];
+const COMMA = 44;
+const LINE_FEED = 10;
+const QUOTE = 34;
+const MINUS = 45;
+const POINT = 46;
+const ZERO = 48;
 /** Room for any number and its separator. */
 const NUMBER_BYTES = 32;
 const KEPT_BYTES = 1 << 20;

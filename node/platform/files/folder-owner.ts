@@ -67,7 +67,8 @@ export function findOtherOwner(dir: string): Owner | null {
 
 /** The action must be synchronous, because the ids are those of the whole process. */
 export function actAs<T>({ uid, gid, login }: Owner, action: () => T): T {
-  const [ownGid, ownGroups] = [process.getegid!(), process.getgroups!()];
+  const ownGid = process.getegid!();
+  const ownGroups = process.getgroups!();
   // Node's type declarations lack `initgroups`.
   const { initgroups } = process as unknown as { initgroups(user: string, gid: number): void };
 

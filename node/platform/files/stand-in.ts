@@ -42,7 +42,8 @@ export function atEntry<T>(path: string, action: (entry: string, owner: Ids | nu
   if (current === null) return action(path, null);
 
   const { owner, realRoot } = current;
-  const [startDir, name] = [process.cwd(), basename(resolve(path))];
+  const startDir = process.cwd();
+  const name = basename(resolve(path));
   try {
     process.chdir(dirname(resolve(path)));
     const isOwners = (process.cwd() + sep).startsWith(realRoot + sep) && statSync('.').uid === owner.uid;

@@ -1,7 +1,6 @@
 /** Counts that keep a large network cheap: copies of a gossip message, connections and pings. */
 import { RPC } from '@chainsafe/libp2p-gossipsub/message';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { toHex } from '../util/bytes.ts';
 import { until } from '../util/testing/until.ts';
 import { hashMessage } from './gossip/gossip.ts';
 import { bytesOf, createTestCluster, type TestNode, type TestOptions } from './testing/nodes.ts';
@@ -110,11 +109,11 @@ describe('a batched gossip message', () => {
 
     const encode = vi.spyOn(RPC, 'encode');
     const order = bytesOf('order');
-    const id = toHex(hashMessage({ topic: TOPIC_ID, data: order }));
+    const id = hashMessage({ topic: TOPIC_ID, data: order }).toHex();
     const countOffers = () =>
       encode.mock.calls
         .flatMap(([rpc]) => rpc.control?.ihave ?? [])
-        .filter(({ messageIDs }) => messageIDs.map(toHex).includes(id)).length;
+        .filter(({ messageIDs }) => messageIDs.map((id) => id.toHex()).includes(id)).length;
     const inMesh = homes.find(({ network }) => hub.network.meshPeers('tx').includes(network.peerId))!;
     await inMesh.network.publish('tx', order);
     await until('offered', () => countOffers() > 0);
@@ -156,10 +155,10 @@ describe('an urgent gossip message', () => {
   }
 
   const countOffers = (encode, text: string): number => {
-    const id = toHex(hashMessage({ topic: TOPIC_ID, data: bytesOf(text) }));
+    const id = hashMessage({ topic: TOPIC_ID, data: bytesOf(text) }).toHex();
     return encode.mock.calls
       .flatMap(([rpc]) => rpc.control?.ihave ?? [])
-      .filter(({ messageIDs }) => messageIDs.map(toHex).includes(id)).length;
+      .filter(({ messageIDs }) => messageIDs.map((id) => id.toHex()).includes(id)).length;
   };
 
   it('reaches each of six linked nodes about once', async () => {

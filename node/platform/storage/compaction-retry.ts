@@ -1,5 +1,4 @@
 /** Remembers skipped compactions, and repeats them until they succeed. */
-import { toHex } from '../util/bytes.ts';
 import type { CompactionSkip, Store } from './interface.ts';
 
 const RETRY_MS = 60_000;
@@ -18,7 +17,7 @@ export function createCompactionRetry(
   let isStopped = false;
 
   async function compact(from: Uint8Array, to: Uint8Array): Promise<CompactionSkip | null> {
-    const name = `${toHex(from)}-${toHex(to)}`;
+    const name = `${from.toHex()}-${to.toHex()}`;
     const skip = await attempt(from, to);
     if (skip === null) pending.delete(name);
     else pending.set(name, { from, to, skip });

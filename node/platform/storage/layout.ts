@@ -1,4 +1,3 @@
-import { toHex } from '../util/bytes.ts';
 import { assert } from '../util/errors.ts';
 
 const ID_BYTES = 32;
@@ -234,9 +233,9 @@ const FAMILY_BY_PREFIX: ReadonlyMap<number, Family> = new Map(
 /** A readable key for messages: `block 12 00ab…`, `receipts 00ab…`, `meta genesis`, `tip`, or `key <hex>`. */
 export function describeKey(key: Uint8Array): string {
   const parsed = parseKey(key);
-  if (parsed === null) return `key ${toHex(key)}`;
-  if ('term' in parsed) return `index ${toHex(parsed.term)} ${parsed.height}`;
-  if ('height' in parsed) return `${parsed.family} ${parsed.height} ${toHex(parsed.id)}`;
-  if ('id' in parsed) return `${parsed.family} ${toHex(parsed.id)}`;
+  if (parsed === null) return `key ${key.toHex()}`;
+  if ('term' in parsed) return `index ${parsed.term.toHex()} ${parsed.height}`;
+  if ('height' in parsed) return `${parsed.family} ${parsed.height} ${parsed.id.toHex()}`;
+  if ('id' in parsed) return `${parsed.family} ${parsed.id.toHex()}`;
   return 'name' in parsed ? `${parsed.family} ${parsed.name}` : parsed.family;
 }

@@ -35,7 +35,8 @@ function tableBytes(db: Db, from: Uint8Array, to: Uint8Array): Promise<number> {
 async function sliceEnd(db: Db, from: Uint8Array, to: Uint8Array, sliceBytes: number): Promise<Uint8Array> {
   if ((await tableBytes(db, from, to)) <= sliceBytes) return to;
   const last = toNumber(to);
-  let [low, high] = [toNumber(from), last];
+  let low = toNumber(from);
+  let high = last;
   while (high - low > 1n) {
     const middle = (low + high) / 2n;
     if ((await tableBytes(db, from, toKey(middle))) > sliceBytes) high = middle;

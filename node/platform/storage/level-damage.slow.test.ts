@@ -1,7 +1,7 @@
 import { cp, readdir, readFile, stat, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { equalBytes, toHex } from '../util/bytes.ts';
+import { equalBytes } from '../util/bytes.ts';
 import { WattmeshError } from '../util/errors.ts';
 import { createRng, type Rng } from '../util/rng.ts';
 import { decodeCommit, encodeCommit } from './commit.ts';
@@ -111,7 +111,7 @@ async function keysAtRestart(dir: string): Promise<string[]> {
 
 async function keysOf(store: Store): Promise<string[]> {
   const keys: string[] = [];
-  for await (const { key } of store.range(Uint8Array.of(0), Uint8Array.of(0xff))) keys.push(toHex(key));
+  for await (const { key } of store.range(Uint8Array.of(0), Uint8Array.of(0xff))) keys.push(key.toHex());
   return keys;
 }
 

@@ -106,7 +106,8 @@ async function repairInto(scratch: string, data: string): Promise<void> {
   const names = await namesIn(data);
   let readable = 0;
   for (const table of names.filter((name) => TABLE_NAME.test(name))) {
-    const [from, to] = [join(data, table), join(scratch, table)];
+    const from = join(data, table);
+    const to = join(scratch, table);
     const bytes = await readFile(from);
     if (!hasReadableBlock(bytes)) continue;
     await seal(from, checkTable(bytes));

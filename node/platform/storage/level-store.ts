@@ -1,6 +1,5 @@
 import { join } from 'node:path';
 import { requireFolder } from '../files/folder-watch.ts';
-import { toHex } from '../util/bytes.ts';
 import { assert, type WattmeshError } from '../util/errors.ts';
 import type { CompactionSkip, Store, StoreEntry, StoreOp } from './interface.ts';
 import { describeKey, type KeyRange } from './layout.ts';
@@ -40,7 +39,7 @@ export async function openLevelStore(
   const foldersOf = (root: string) => ({ ...storeFolders(root), selectTables: scrub.select });
   const { db, losses } = await openGuardedDb(dir, foldersOf, options);
   if (losses.length > 0) {
-    const ranges = losses.map(({ from, to }) => ({ from: toHex(from), to: toHex(to) }));
+    const ranges = losses.map(({ from, to }) => ({ from: from.toHex(), to: to.toHex() }));
     warnOfLoss(log, { dir, ranges }, 'the database was damaged and has been rebuilt: records may be missing');
   }
   log.info({ dir }, 'store opened');
@@ -127,7 +126,7 @@ function createStore(db: Db, dir: string, log: StoreLog, onDamage: () => void) {
   function open(key: Uint8Array, stored: Uint8Array): Uint8Array | null {
     const payload = decodeRecord(key, stored);
     if (payload !== null) return payload;
-    log.warn({ dir, key: toHex(key) }, `the stored record ${describeKey(key)} is corrupt`);
+    log.warn({ dir, key: key.toHex() }, `the stored record ${describeKey(key)} is corrupt`);
     onDamage();
     return null;
   }

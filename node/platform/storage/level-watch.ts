@@ -24,7 +24,8 @@ export function watchLevel(db: object, dir: string, data: string, loss: Database
   const manifestName = readFileSync(join(data, 'CURRENT'), 'utf8').trim();
   let logName = findNewestLog(data);
 
-  const [current, manifest] = [watch('CURRENT'), watch(manifestName)];
+  const current = watch('CURRENT');
+  const manifest = watch(manifestName);
   let log = watch(logName);
 
   // A log that grew is still the live one, whatever a restored copy has put beside it.

@@ -1,4 +1,4 @@
-import { fromHex, toHex } from '../util/bytes.ts';
+import { fromHex } from '../util/bytes.ts';
 import { createMemoryStore } from './testing/memory-store.ts';
 import { describeStoreContract } from './testing/store-contract.ts';
 
@@ -14,7 +14,7 @@ describeStoreContract('memory', async () => {
     store,
     reopen,
     async damage(key, change) {
-      const hex = toHex(key);
+      const hex = key.toHex();
       records.set(hex, change(records.get(hex) ?? fromHex('')!));
       return reopen();
     },

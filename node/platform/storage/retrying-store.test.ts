@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { toHex } from '../util/bytes.ts';
 import type { Store, StoreOp } from './interface.ts';
 import { createRetryingStore, type RetryOptions } from './retrying-store.ts';
 import { storeError, writesStoppedError } from './store-errors.ts';
@@ -31,7 +30,7 @@ function createDisk() {
             stopped = storeError(Object.assign(new Error(disk.failure), { code: disk.failure }), 'disk');
             throw stopped;
           }
-          order.push(...ops.map((op) => toHex(op.key)));
+          order.push(...ops.map((op) => op.key.toHex()));
           await memory.write(ops, options);
         });
         last = mine.catch(() => null);
@@ -73,7 +72,7 @@ describeStoreContract('patient', async () => {
     store,
     reopen,
     async damage(key, change) {
-      const hex = toHex(key);
+      const hex = key.toHex();
       records.set(hex, change(records.get(hex)!));
       return reopen();
     },

@@ -23,7 +23,8 @@ export function decompressSnappy(input: Uint8Array): Uint8Array | null {
 
   while (at < input.length) {
     const tag = readUint(1);
-    const [kind, field] = [tag & 3, tag >> 2];
+    const kind = tag & 3;
+    const field = tag >> 2;
     if (kind === LITERAL) {
       const length = 1 + (field < 60 ? field : readUint(field - 59));
       if (written + length > output.length) return null;

@@ -1,6 +1,7 @@
 /** First index in [from, to) for which `isBefore` is false, else `to`. It must hold for a prefix only. */
 export function partitionPoint(from: number, to: number, isBefore: (index: number) => boolean): number {
-  let [low, high] = [from, to];
+  let low = from;
+  let high = to;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (isBefore(middle)) low = middle + 1;

@@ -4,7 +4,7 @@ import {
   encodeFrame,
   FRAME_KINDS,
 } from '../../../node/platform/p2p/requests/channel-frames.ts';
-import { concatBytes, toHex } from '../../../node/platform/util/bytes.ts';
+import { concatBytes } from '../../../node/platform/util/bytes.ts';
 import { invariant, type Target } from '../interface.ts';
 
 const MAX_PAYLOAD_BYTES = 100;
@@ -16,7 +16,9 @@ function parseWhole(bytes: Buffer): { frames: string[]; end: string } {
   for (let rest = bytes; rest.length > 0;) {
     if (rest.length < 10 || rest.length < 10 + rest[9]!) return { frames, end: 'truncated' };
 
-    const [length, kind, nameLength] = [rest.readUInt32BE(), rest[8]!, rest[9]!];
+    const length = rest.readUInt32BE();
+    const kind = rest[8]!;
+    const nameLength = rest[9]!;
     const isValid =
       kind === 0 ? nameLength > 0 : nameLength === 0 && (kind === 1 || (kind < 4 && length === 0));
     if (!isValid) return { frames, end: 'malformed' };
@@ -36,7 +38,7 @@ function run(input: Uint8Array): string {
   const frames: string[] = [];
   const reader = createFrameReader({
     accepts: ({ payloadBytes }) => payloadBytes <= MAX_PAYLOAD_BYTES,
-    onFrame: (head, payload) => void frames.push(toHex(encodeFrame(head, payload))),
+    onFrame: (head, payload) => void frames.push(encodeFrame(head, payload).toHex()),
   });
 
   let end = 'complete';

@@ -16,7 +16,6 @@ import {
   SnapshotAnswer,
   TransactionBatch,
 } from '../../../node/chain/protocol/wire.ts';
-import { toHex } from '../../../node/platform/util/bytes.ts';
 import { createRng } from '../../../node/platform/util/rng.ts';
 import { transactionFrom } from '../bodies.ts';
 import { createSubject, type Subject, step } from '../core-subject.ts';
@@ -52,7 +51,7 @@ const nameSamples = (protocol: Protocol, kind: 'request' | 'answer'): string =>
 
 /** The response of an honest peer that has the whole trunk. */
 function honestAnswer(world: World, protocol: Protocol, bytes: Uint8Array): Uint8Array | null {
-  const heightOf = (id: Uint8Array) => world.trunk.findIndex(({ node }) => node.idHex === toHex(id)) + 1;
+  const heightOf = (id: Uint8Array) => world.trunk.findIndex(({ node }) => node.idHex === id.toHex()) + 1;
   if (protocol === 'status') return statusOf(world, world.trunk.length);
   if (protocol === 'headers') {
     const { locator, limit } = decode(HeadersRequest, bytes)!;

@@ -7,7 +7,7 @@ import {
   encodeDecreeFile,
   NO_BASIS,
 } from '../../../node/daemon/api/regulator/decree-file.ts';
-import { fromHex, toHex } from '../../../node/platform/util/bytes.ts';
+import { fromHex } from '../../../node/platform/util/bytes.ts';
 import { WattmeshError } from '../../../node/platform/util/errors.ts';
 import { invariant, orRefused, type Target } from '../interface.ts';
 
@@ -22,7 +22,7 @@ function seeds(): Uint8Array[] {
 }
 
 function run(input: Uint8Array): string {
-  invariant(decodeDecreeFile(toHex(input)).transactions.length > 0, 'the file has nothing to sign');
+  invariant(decodeDecreeFile(input.toHex()).transactions.length > 0, 'the file has nothing to sign');
   return 'read';
 }
 

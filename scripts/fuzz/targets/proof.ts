@@ -15,7 +15,6 @@ import {
   bytesFromBigint,
   concatBytes,
   equalBytes,
-  toHex,
 } from '../../../node/platform/util/bytes.ts';
 import { invariant, type OpenTarget, type Target } from '../interface.ts';
 import { theWorld } from '../world.ts';
@@ -73,7 +72,7 @@ async function openProof(): Promise<OpenTarget> {
 
   /** The block's real proof for the claimed position. */
   const trueProof = ({ root, gindex }: Claim, subject: ProofSubject): BranchProof | null => {
-    const mined = minedById.get(toHex(root));
+    const mined = minedById.get(root.toHex());
     if (mined === undefined) return null;
     const { header } = mined.block.signedHeader;
     return subject === 'trade'
@@ -86,9 +85,9 @@ async function openProof(): Promise<OpenTarget> {
       const claim = decodeClaim(input);
       const verified = verifyBranch(claim);
       if ([claim.leaf, claim.root, ...claim.branch].every((node) => node.length === 32)) {
-        const branch = claim.branch.map(toHex);
-        const root = proofRoot({ leaf: toHex(claim.leaf), gindex: claim.gindex.toString(), branch });
-        invariant((root === toHex(claim.root)) === verified, 'the command line and the protocol disagree');
+        const branch = claim.branch.map((bytes) => bytes.toHex());
+        const root = proofRoot({ leaf: claim.leaf.toHex(), gindex: claim.gindex.toString(), branch });
+        invariant((root === claim.root.toHex()) === verified, 'the command line and the protocol disagree');
       }
       const subject = placeAt(claim.gindex)?.subject ?? null;
       if (!verified || subject === null)

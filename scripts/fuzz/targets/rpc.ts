@@ -15,7 +15,7 @@ import { findMethod, METHOD_NAMES } from '../../../node/daemon/rpc/schema/method
 import { createRpcServer } from '../../../node/daemon/rpc/server.ts';
 import { createSessions, type Socket } from '../../../node/daemon/rpc/subscriptions.ts';
 import { exampleHandlers } from '../../../node/daemon/rpc/testing/server.ts';
-import { concatBytes, toHex } from '../../../node/platform/util/bytes.ts';
+import { concatBytes } from '../../../node/platform/util/bytes.ts';
 import { createAccess } from '../access.ts';
 import { propertyOf } from '../arbitraries.ts';
 import { bytesOfTexts, invariant, type OpenTarget, type Target, textOf } from '../interface.ts';
@@ -118,13 +118,13 @@ async function openHandlers(): Promise<OpenTarget> {
   const dispatcher = createDispatcher({ handlers, limits: LIMITS, log, checkResults: true });
   const tip = world.trunk.at(-1)!.node;
   const transaction = world.transactions.at(-1)!;
-  const id = toHex(transactionId(transaction));
+  const id = transactionId(transaction).toHex();
   const own = [
     callText('chain_getBlock', { hash: tip.idHex, transactions: 'full' }),
     ...[0, 1, 5, 2 ** 32 - 1].map((height) => callText('chain_getBlock', { height })),
     callText('tx_get', { id }),
     callText('chain_getProof', { transactionId: id }),
-    callText('tx_submit', { transaction: toHex(encode(Transaction, transaction)) }),
+    callText('tx_submit', { transaction: encode(Transaction, transaction).toHex() }),
     `[${callText('node_info', {})},${callText('rpc_methods', [])},{"jsonrpc":"2.0","method":"node_health"}]`,
     '[]',
     '{"jsonrpc":"2.0","method":"node_health"}',

@@ -16,7 +16,7 @@ import { checkSupported } from '../../../node/chain/market/upgrade.ts';
 import { decode, encode, slotKey, transactionId } from '../../../node/chain/protocol/codec.ts';
 import type { StateStore } from '../../../node/chain/protocol/state-store.ts';
 import { Transaction } from '../../../node/chain/protocol/types.ts';
-import { equalBytes, toHex } from '../../../node/platform/util/bytes.ts';
+import { equalBytes } from '../../../node/platform/util/bytes.ts';
 import { edgesAfter, transactionFrom } from '../bodies.ts';
 import { invariant, type OpenTarget, type Target } from '../interface.ts';
 import { createReader, type Reader, randomInputs } from '../reader.ts';
@@ -47,7 +47,7 @@ function offer(
     sent.push(transaction);
     const { count } = mempool.stats();
     const admission = mempool.add(transaction, { ...at, nowMs: at.clockMs });
-    const idHex = toHex(transactionId(transaction));
+    const idHex = transactionId(transaction).toHex();
     const grown = mempool.stats().count - count;
     invariant(
       grown === (admission.outcome === 'added' ? 1 : 0),

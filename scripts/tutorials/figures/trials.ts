@@ -49,7 +49,9 @@ export interface Trial {
 }
 
 function summarise({ genesis, models }: StudiedCommunity, steps: readonly SettledStep[]): Outcome {
-  const [payments, bills, stores] = [noPayments(), createBillTotals(), createStoreTally(genesis, models)];
+  const payments = noPayments();
+  const bills = createBillTotals();
+  const stores = createStoreTally(genesis, models);
   for (const step of steps) {
     addPayments(payments, step);
     bills.add(communityStepOf(step));

@@ -73,7 +73,8 @@ function prepareCall(client: Client, write: Write): { terms: string; send(): Pro
       };
     }
     case 'pay': {
-      const [account, amountNanoEur] = [net.node(write.payer).member!, `${write.microEur}000`];
+      const account = net.node(write.payer).member!;
+      const amountNanoEur = `${write.microEur}000`;
       const reference = `storm-${client.fromHeight}-${answers.length}`;
       const entries = [{ kind: 'payment' as const, account, amountNanoEur, reference }];
       return {

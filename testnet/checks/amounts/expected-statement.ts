@@ -132,7 +132,8 @@ export function compareStatement(stated: Statement, account: Account, given: Cir
     .map((line, i) => ({ ...line, tariff: chooseSplit(line, statedLines[i]?.tariff ?? null, given) }));
 
   for (let i = 0; i < Math.max(lines.length, statedLines.length); i++) {
-    const [have, want] = [statedLines[i], lines[i]];
+    const have = statedLines[i];
+    const want = lines[i];
     const order = have && want ? byPlace(have, want) : have ? -1 : 1;
     if (order < 0) return `step ${have!.step} has an unexpected line ${have!.kind}`;
     if (order > 0) return `step ${want!.step} lacks a line ${want!.kind}`;

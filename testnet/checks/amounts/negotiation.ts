@@ -98,7 +98,8 @@ function countAuctions(
   const zones = 1 + Math.max(...evidence.genesis.members.map(({ neighbourhood }) => neighbourhood));
 
   const matched = evidence.data.trades.filter(({ kind, step, seller, buyer }) => {
-    const [a, b] = [negotiators.get(seller), negotiators.get(buyer)];
+    const a = negotiators.get(seller);
+    const b = negotiators.get(buyer);
     if (kind !== 'AUCTION' || !a?.isDefault || !b?.isDefault) return false;
 
     // Homes with adjacent numbers hear each other in every release. The check of intents judges the whole ring.

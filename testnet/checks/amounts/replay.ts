@@ -10,7 +10,6 @@ import {
 } from '../../../node/lab/simulation/reference/model.ts';
 import { referenceStateRoot } from '../../../node/lab/simulation/reference/roots.ts';
 import type { Findings } from '../../../node/outputs/reports/chain/check.ts';
-import { toHex } from '../../../node/platform/util/bytes.ts';
 import { type Block, expectReceipts, parseAccount, parseTransactions } from './blocks.ts';
 import { findDifference } from './difference.ts';
 
@@ -37,8 +36,8 @@ export function startReplay(genesis: Genesis, lastHeight: number): Replay {
     findDifference(block.marketClockMs, clockMs, 'marketClockMs') ??
     findDifference(block.receipts, expectReceipts(receipts)) ??
     findDifference(block, {
-      receiptsRoot: toHex(Receipts.hashTreeRoot(receipts)),
-      ...(block.height === lastHeight && { stateRoot: toHex(referenceStateRoot(state)) }),
+      receiptsRoot: Receipts.hashTreeRoot(receipts).toHex(),
+      ...(block.height === lastHeight && { stateRoot: referenceStateRoot(state).toHex() }),
     });
 
   const replay = {

@@ -11,7 +11,6 @@ import { localMsOf } from '../../../node/lab/simulation/reference/prices.ts';
 import { referenceStateRoot } from '../../../node/lab/simulation/reference/roots.ts';
 import type { Findings } from '../../../node/outputs/reports/chain/check.ts';
 import { offsetMsAt } from '../../../node/platform/time/time-zone.ts';
-import { toHex } from '../../../node/platform/util/bytes.ts';
 import { WattmeshError } from '../../../node/platform/util/errors.ts';
 import { DAY_MS } from '../../../node/platform/util/time.ts';
 import type { MarketEvidence } from '../causes.ts';
@@ -152,7 +151,7 @@ export async function auditTerms({ manifest, genesis, steps, witnesses }: Subjec
   for (const { name, call } of witnesses.filter(({ isLight }) => !isLight)) {
     try {
       const { stateRoot } = await call('chain_getBlock', { height: 0 });
-      const isOther = stateRoot !== toHex(referenceStateRoot(referenceGenesis(genesis)));
+      const isOther = stateRoot !== referenceStateRoot(referenceGenesis(genesis)).toHex();
       const failure = isOther && `the genesis of ${name} is not the one that follows from ${source}`;
       return {
         observed: 1,

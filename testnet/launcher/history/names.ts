@@ -23,7 +23,8 @@ export function sortNames(names: Iterable<string>): string[] {
 export function formatNames(names: Iterable<string>): string {
   const runs: string[][] = [];
   for (const name of sortNames(names)) {
-    const [last, next] = [splitName(runs.at(-1)?.at(-1) ?? ''), splitName(name)];
+    const last = splitName(runs.at(-1)?.at(-1) ?? '');
+    const next = splitName(name);
     if (last.stem === next.stem && last.number + 1 === next.number) runs.at(-1)!.push(name);
     else runs.push([name]);
   }

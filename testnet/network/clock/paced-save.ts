@@ -38,7 +38,8 @@ function hasEnded(pid: number): boolean {
 
 /** Removes the unfinished copies of killed saves, which hold keys. Their names go on with the pid of the saving process. */
 function removeLeftovers(prefix: string): void {
-  const [parent, start] = [dirname(prefix), basename(prefix)];
+  const parent = dirname(prefix);
+  const start = basename(prefix);
 
   for (const name of readdirSync(parent).filter((each) => each.startsWith(start))) {
     const pid = /^(\d+)-[0-9A-Za-z]{6}$/.exec(name.slice(start.length))?.[1];

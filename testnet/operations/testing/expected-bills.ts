@@ -117,7 +117,8 @@ function trade(entry: Entry, trades: AgreedTrade[]): void {
       book(entry, `sales: ${venue}`, energyWh * priceMicroEurPerKwh);
     }
   }
-  const [needWh, spareWh] = [entry.importWh + entry.soldWh, entry.exportWh + entry.boughtWh];
+  const needWh = entry.importWh + entry.soldWh;
+  const spareWh = entry.exportWh + entry.boughtWh;
   const offsetWh = entry.metering === 'exact' ? Math.min(needWh, spareWh) : 0;
   entry.needWh = needWh - offsetWh;
   entry.spareWh = spareWh - offsetWh;
@@ -139,7 +140,8 @@ function serve(claims: number[], availableWh: number): number[] {
 function net(exact: Entry[]): void {
   const needs = exact.map(({ needWh }) => needWh);
   const surpluses = exact.map(({ spareWh }) => spareWh);
-  const [bought, sold] = [serve(needs, sum(surpluses)), serve(surpluses, sum(needs))];
+  const bought = serve(needs, sum(surpluses));
+  const sold = serve(surpluses, sum(needs));
   for (const [n, entry] of exact.entries()) {
     entry.needWh -= bought[n]!;
     entry.spareWh -= sold[n]!;
@@ -252,11 +254,10 @@ export function expectedInvoices(
       (household) => step >= household.fromStep && step < household.untilStep,
     );
     const flows = new Map(present.map(({ member, energy }) => [member, netImport(energy(step))]));
-    const [imports, exports] = [
-      [...flows.values()].map(positive),
-      [...flows.values()].map((wh) => positive(-wh)),
-    ];
-    const [received, supplied] = [serve(imports, sum(exports)), serve(exports, sum(imports))];
+    const imports = [...flows.values()].map(positive);
+    const exports = [...flows.values()].map((wh) => positive(-wh));
+    const received = serve(imports, sum(exports));
+    const supplied = serve(exports, sum(imports));
     for (const [n, { member }] of present.entries()) {
       const own = totals.get(member)!;
       own.receivedWh += received[n]!;

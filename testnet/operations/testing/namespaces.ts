@@ -175,7 +175,8 @@ export function createInternet(dir: string, names: Record<string, string[]>) {
 
   return {
     async addHost(name: string, addresses: string[]): Promise<Machine> {
-      const [provider, host] = [await ready, await createMachine(lab, name)];
+      const provider = await ready;
+      const host = await createMachine(lab, name);
       await plugIn(provider, host, addresses);
       await setNameServer(lab, host, addresses[0]!.includes(':') ? `${PUBLIC_V6}:1` : `${PUBLIC_V4}.1`);
       hosts.push(host);
@@ -183,7 +184,8 @@ export function createInternet(dir: string, names: Record<string, string[]>) {
     },
 
     async addHome(name: string, address: string): Promise<{ home: Machine; router: Machine }> {
-      const [home, router] = [await createMachine(lab, name), await createMachine(lab, `router-${name}`)];
+      const home = await createMachine(lab, name);
+      const router = await createMachine(lab, `router-${name}`);
       await plugIn(await ready, router, [address]);
       await putBehind(router, home);
       await setNameServer(lab, home, `${PUBLIC_V4}.1`);

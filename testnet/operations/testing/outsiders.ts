@@ -10,7 +10,8 @@ import { filesIn, succeed } from './rehearsal.ts';
  * sync. Returns the check that neither has received household data.
  */
 export async function startOutsiders(dir: string, address: string): Promise<() => Promise<void>> {
-  const [applicantDir, strangerDir] = [join(dir, 'applicant'), join(dir, 'stranger')];
+  const applicantDir = join(dir, 'applicant');
+  const strangerDir = join(dir, 'stranger');
   const genesisFile = join(dir, 'home0/genesis.json');
   for (const dataDir of [applicantDir, strangerDir])
     await succeed('init', '--join', address, '--data-dir', dataDir);

@@ -32,7 +32,8 @@ export function publishedMeter(dir: string, member: string) {
     /** Counts from the preceding message, which after a replacement is the new meter's first. */
     energy(step: number): Energy {
       const end = startOf(step + 1);
-      const [from, to] = [messages[end - 1]!, messages[end]!];
+      const from = messages[end - 1]!;
+      const to = messages[end]!;
       return { importWh: to.importWh - from.importWh, exportWh: to.exportWh - from.exportWh };
     },
   };

@@ -16,7 +16,10 @@ import { type Block, filesIn, memberId, publishedMeter, succeed } from './rehear
 /** 31 October has 25 hours. */
 const OCTOBER_STEPS = 25;
 const MEMBERS = Array.from({ length: 12 }, (_, n) => memberId(n));
-const [KILLED, LEAVER, NODELESS, JOINER] = ['p-0007', 'p-0009', 'p-0010', 'p-0011'];
+const KILLED = 'p-0007';
+const LEAVER = 'p-0009';
+const NODELESS = 'p-0010';
+const JOINER = 'p-0011';
 
 const money = (cents: number) => (cents / 100).toFixed(2);
 

@@ -104,7 +104,8 @@ export function compareWithMain(
   const forkHeight = rival.fork?.node.height ?? node.height;
   if (node.height <= forkHeight) return null;
 
-  const [own, justified] = [ownJustified(chain), chain.justifiedHeight(node)];
+  const own = ownJustified(chain);
+  const justified = chain.justifiedHeight(node);
   // A higher justified block wins; work decides only the forks above the justified block.
   if (justified > Math.max(own, forkHeight)) return 'better';
   if (own <= forkHeight && node.work > chain.tip().work) return 'better';

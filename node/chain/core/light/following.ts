@@ -1,6 +1,5 @@
 /** Follows the chain by querying one full node at a time. Two peers report each block's own transactions. */
 
-import { toHex } from '../../../platform/util/bytes.ts';
 import type { ChainRules } from '../../consensus/header.ts';
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import { violation } from '../../market/violation.ts';
@@ -150,7 +149,7 @@ function judgeAnswer(
   Object.assign(peer, { failures: 0, avoidUntilMs: 0, isSilent: false, isNew: false, shown: peer.reached });
 
   // Only its status tells how far ahead a peer is whose answer ends below its tip.
-  const hasMore = isNew && chain.node(toHex(answer.tip)) === undefined;
+  const hasMore = isNew && chain.node(answer.tip.toHex()) === undefined;
   if ((hasMore || peer.isDeferred) && !claimsFarAbove(peer, chain.bestHeader())) peer.probeAtMs = now.monoMs;
   peer.isDoubted = !hasMore && claimsFarAbove(peer, chain.bestHeader());
 }
@@ -180,7 +179,7 @@ function applyAnswer(machine: LightMachine, asked: PendingFollow, answer: Follow
 
   peer.told = answer.tip;
   const last = answer.headers.at(-1);
-  if (last !== undefined) peer.reached = machine.chain.node(toHex(blockId(last.header))) ?? null;
+  if (last !== undefined) peer.reached = machine.chain.node(blockId(last.header).toHex()) ?? null;
   if (endsBelowDeepFork(machine.chain, answer.headers, peer.reached)) machine.deepForks.examine(peer.peer);
 
   // The peer may be behind or on another branch, so query the other peers first.
@@ -257,7 +256,7 @@ function buildState(machine: LightMachine, node: HeaderNode, parts: ProvenParts)
 function importState(machine: LightMachine, { peer, account }: PendingFollow, facts: StateFacts): boolean {
   const { chain, blocks } = machine;
   const { genesis } = chain.rules;
-  const known = blocks.get(toHex(facts.block));
+  const known = blocks.get(facts.block.toHex());
   // The block may have a future timestamp or have been pruned.
   if (known === undefined || known.hasState) return true;
 

@@ -3,7 +3,7 @@
  * settlement lines to signed headers. Its text is canonical, so any changed byte is detected.
  */
 
-import { equalBytes, fromHex, toHex } from '../../../platform/util/bytes.ts';
+import { equalBytes, fromHex } from '../../../platform/util/bytes.ts';
 import { decode, encode } from '../../protocol/codec.ts';
 import { placeAt } from '../../protocol/proof.ts';
 import {
@@ -58,7 +58,7 @@ export interface CheckedBundle {
 export function bundleText(genesis: GenesisValue, proofText: string): string {
   const value = {
     format: BUNDLE_FORMAT,
-    genesis: toHex(encode(Genesis, genesis)),
+    genesis: encode(Genesis, genesis).toHex(),
     proofs: JSON.parse(proofText) as unknown,
   };
   return `${JSON.stringify(value, null, 2)}\n`;

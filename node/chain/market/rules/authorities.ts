@@ -1,6 +1,7 @@
 /** The regulator's changes of miners, oracles and its own keys (docs/protocol/authorities.md). */
 
-import { equalBytes, toHex } from '../../../platform/util/bytes.ts';
+import { equalBytes } from '../../../platform/util/bytes.ts';
+import { toHex } from '../../../platform/util/hex.ts';
 import { accountName, NOBODY } from '../../protocol/accounts.ts';
 import { ACTION_KINDS } from '../../protocol/action-kinds.ts';
 import {

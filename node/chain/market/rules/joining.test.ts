@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { ACTION_KINDS } from '../../protocol/action-kinds.ts';
 import { bodyRoot } from '../../protocol/codec.ts';
 import type { Member } from '../../protocol/types.ts';
@@ -42,7 +41,7 @@ describe('a registration', () => {
     const [held, ...others] = market.state().registrations();
     expect(others).toEqual([]);
     expect(held!.step).toBe(1);
-    expect(toHex(held!.id)).toBe(toHex(bodyRoot(application)));
+    expect(held!.id.toHex()).toBe(bodyRoot(application).toHex());
     expect(held!.member).toEqual(newcomer());
     expect(market.state().memberCount()).toBe(3);
   });
@@ -56,8 +55,8 @@ describe('a registration', () => {
     const keys = market
       .state()
       .registrations()
-      .map(({ member }) => toHex(member.key));
-    expect(keys).toEqual([4, 5].map((index) => toHex(createTestMember(index).key)));
+      .map(({ member }) => member.key.toHex());
+    expect(keys).toEqual([4, 5].map((index) => createTestMember(index).key.toHex()));
   });
 
   it('is numbered by its key, big-endian', () => {

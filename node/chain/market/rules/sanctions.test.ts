@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { NOBODY } from '../../protocol/accounts.ts';
 import { ACTION_KINDS } from '../../protocol/action-kinds.ts';
 import { bodyRoot, createBody } from '../../protocol/codec.ts';
@@ -30,10 +29,10 @@ const actionsOf = ({ actions }: Receipts) =>
     member,
     fromStep,
     untilStep,
-    toHex(transaction),
+    transaction.toHex(),
   ]);
-const rootOf = (body: TransactionBody) => toHex(bodyRoot(body));
-const NO_ROOT = toHex(NOTHING);
+const rootOf = (body: TransactionBody) => bodyRoot(body).toHex();
+const NO_ROOT = NOTHING.toHex();
 
 const suspend = (step: number, sequence: number, untilStep: number, evidence = PROOF) =>
   decree('suspend', { step, sequence }, { member: 1, untilStep, evidence });
@@ -195,9 +194,9 @@ describe('a new key', () => {
     const rotate = decree('rotateKey', { step: 0, sequence: 0 }, { member: 1, key });
     expect(actionsOf(justBefore(market, 0, [rotate]))).toEqual([['rotate-key', 1, 2, 0, rootOf(rotate)]]);
     justBefore(market, 2);
-    expect(toHex(market.state().member(1).key)).toBe(toHex(accountSigner(1).publicKey));
+    expect(market.state().member(1).key.toHex()).toBe(accountSigner(1).publicKey.toHex());
     expect(actionsOf(begin(market, 2))).toEqual([['key-rotated', 1, 2, 0, rootOf(rotate)]]);
-    expect(toHex(market.state().member(1).key)).toBe(toHex(key));
+    expect(market.state().member(1).key.toHex()).toBe(key.toHex());
     expect(market.state().member(1).status).toBe(0);
   });
 });

@@ -230,7 +230,8 @@ export const evidenceRule: Rule = {
     if (refused) return refused;
 
     const { first, second } = payloadOf(body, 'evidence');
-    const [a, b] = [first.header, second.header];
+    const a = first.header;
+    const b = second.header;
     const isSame = a.body.author === b.body.author && equalBytes(a.body.parent, b.body.parent);
     const differs =
       !equalBytes(a.nonce, b.nonce) ||

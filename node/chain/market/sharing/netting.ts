@@ -68,7 +68,8 @@ export function createParticipant(member: StepMember, pool: PoolPrices): Partici
     refundNanoEur: 0n,
   };
 
-  const [netImportWh, netExportWh] = [Math.max(0, netWh), Math.max(0, -netWh)];
+  const netImportWh = Math.max(0, netWh);
+  const netExportWh = Math.max(0, -netWh);
   return {
     metered,
     bonusBps,

@@ -134,7 +134,8 @@ function computeResalePrice({ metered: { longWh }, sharing }: Participant): numb
  */
 function relieveLosses({ deliveries, reliefs }: StepResult, isGuarded: boolean): void {
   const relieve = (claimant: Participant, payer: Participant, lossNanoEur: bigint): void => {
-    const [to, from] = [claimant.metered.member, payer.metered.member];
+    const to = claimant.metered.member;
+    const from = payer.metered.member;
     const amount = payable(lossNanoEur, -claimant.savingNanoEur, payer.savingNanoEur);
 
     reliefs.push({ from, to, amountNanoEur: amount });

@@ -10,7 +10,7 @@ import { finalityLines } from '../../../outputs/proofs/finality-notes.ts';
 import { proofRules } from '../../../outputs/proofs/verify.ts';
 import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
-import { equalBytes, toHex } from '../../../platform/util/bytes.ts';
+import { equalBytes } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { genesisRootFrom, readText } from '../../document-files.ts';
 import { printResult } from '../../output.ts';
@@ -50,10 +50,10 @@ export function bundleJson(checked: CheckedBundle) {
   const { genesisRoot, failures, finality, ...rest } = checked;
   return {
     ...rest,
-    genesisRoot: genesisRoot === null ? null : toHex(genesisRoot),
+    genesisRoot: genesisRoot === null ? null : genesisRoot.toHex(),
     final: finality?.final ?? false,
     vouchedBy: finality?.vouchedBy ?? [],
-    untrustedCheckpoints: finality?.untrustedCheckpoints.map(toHex) ?? [],
+    untrustedCheckpoints: finality?.untrustedCheckpoints.map((bytes) => bytes.toHex()) ?? [],
     ...(finality?.unprovenQuorum && { unprovenQuorum: finality.unprovenQuorum }),
     failures: failures.map(shown),
   };
@@ -65,7 +65,7 @@ export function bundleLines(checked: CheckedBundle): string[] {
       ['steps', checked.steps.length === 0 ? '-' : checked.steps.join(', ')],
       ['blocks', checked.heights.length === 0 ? '-' : checked.heights.join(', ')],
       ['predictions', `${checked.predictions} proven and recomputed from their inputs`],
-      ['genesis root', checked.genesisRoot === null ? '-' : toHex(checked.genesisRoot)],
+      ['genesis root', checked.genesisRoot === null ? '-' : checked.genesisRoot.toHex()],
       ['result', checked.ok ? 'valid' : 'INVALID: does not match the chain'],
     ]),
     ...(checked.ok && checked.finality !== null ? finalityLines(checked.finality) : []),
@@ -81,13 +81,13 @@ function checkCommunity(checked: CheckedBundle, trusted: Uint8Array | null): Che
   const failure: BundleFailure = {
     check: 'genesis',
     where: 'genesis',
-    message: `root ${toHex(genesisRoot)} belongs to another community`,
+    message: `root ${genesisRoot.toHex()} belongs to another community`,
     receipt: null,
     member: null,
     field: null,
     byte: null,
-    expected: toHex(trusted),
-    found: toHex(genesisRoot),
+    expected: trusted.toHex(),
+    found: genesisRoot.toHex(),
   };
   return { ...checked, ok: false, finality: null, failures: [failure] };
 }

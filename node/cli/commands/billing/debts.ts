@@ -44,7 +44,8 @@ async function writeReminder(
     .find((day) => day !== undefined && daysBetween(day, date) <= daysBetween(date, dueDate));
 
   const name = `reminder-${recent ?? date}-${id}`;
-  const [marker, attachment] = [join(sent, `${name}.txt`), join(books.dir, 'reminders', `${name}.pdf`)];
+  const marker = join(sent, `${name}.txt`);
+  const attachment = join(books.dir, 'reminders', `${name}.pdf`);
   const view = reminderView(reminder);
   if (recent === undefined) {
     mkdirSync(dirname(attachment), { recursive: true });
@@ -128,7 +129,8 @@ export async function remind(
 export async function bookWriteOff(
   args: BooksOptions & { member: string; amount: string | undefined; reason: string },
 ): Promise<void> {
-  const [{ member, amount }, reason] = [args, args.reason.trim()];
+  const { member, amount } = args;
+  const reason = args.reason.trim();
   if (reason === '') throw usageError('--reason is empty', 'say why the amount is given up');
 
   const draft = openClosedBooks(args);
@@ -143,7 +145,8 @@ export async function bookWriteOff(
   if (isNew) await appendEntry(draft.books, buildJournalEntry(draft));
 
   const { account, cents, date } = booking;
-  const [id, restCents] = [deriveHandle(booking), balanceCents(ensureAccount(draft.ledger, account))];
+  const id = deriveHandle(booking);
+  const restCents = balanceCents(ensureAccount(draft.ledger, account));
   const name = nameAccount(draft.ledger, account);
   printResult(args.json, { id, account, name, date, cents, restCents, alreadyBooked: !isNew }, () => [
     `${isNew ? 'Wrote off' : 'Already written off today:'} ${centsText(cents)} of "${name}". Its balance is ${centsText(restCents)}.`,

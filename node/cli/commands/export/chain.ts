@@ -11,7 +11,6 @@ import type { NamedHeight } from '../../../daemon/rpc/block-names.ts';
 import { withChainCopy } from '../../../daemon/store/chain/chain-copy.ts';
 import type { ChainStore } from '../../../daemon/store/chain/chain-store.ts';
 import { openAtomicFile } from '../../../platform/files/atomic-write.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 
 export interface ChainExport {
@@ -30,7 +29,7 @@ export const CHAIN_FILE = { format: 'wattmesh-chain', version: 1 } as const;
 async function receiptsHex(store: ChainStore, id: Uint8Array): Promise<string | null> {
   try {
     const receipts = await store.receipts(id);
-    return receipts === null ? null : toHex(encode(Receipts, receipts));
+    return receipts === null ? null : encode(Receipts, receipts).toHex();
   } catch {
     return null;
   }
@@ -69,7 +68,7 @@ export async function exportChain(
         if (block === null) throw missing(at);
         const receipts = await receiptsHex(store, id);
         if (receipts === null) withoutReceipts++;
-        output.write(`${JSON.stringify({ height: at, block: toHex(encode(Block, block)), receipts })}\n`);
+        output.write(`${JSON.stringify({ height: at, block: encode(Block, block).toHex(), receipts })}\n`);
       }
       output.commit();
     } finally {

@@ -20,7 +20,6 @@ import { findPassword } from '../../../daemon/setup/keys/password.ts';
 import { type DataFolder, dataFolder } from '../../../inputs/config/data-folder.ts';
 import type { Kdf } from '../../../inputs/config/keystore.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { printResult } from '../../output.ts';
 import { resolveDataDir } from '../../paths.ts';
@@ -100,7 +99,7 @@ async function writeKey(name: string, seedHex: string, args: OutArguments, dataD
 }
 
 export function newKey(args: OutArguments): Promise<void> {
-  return writeKey('new', toHex(randomBytes(32)), args);
+  return writeKey('new', randomBytes(32).toHex(), args);
 }
 
 export async function exportKey(args: FolderArguments & OutArguments & { name: KeyName }): Promise<void> {

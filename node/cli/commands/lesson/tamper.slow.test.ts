@@ -12,7 +12,6 @@ import { FACTOR_NAMES, Prediction, type Receipts } from '../../../chain/protocol
 import { exportPredictions } from '../../../daemon/store/chain/audit-bundle.ts';
 import { checkBlock } from '../../../daemon/store/chain/verify-predictions.ts';
 import { proofRules } from '../../../outputs/proofs/verify.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { verifyBundleFile } from '../audit/verify.ts';
 import { brokenSeedBlock, seedLedger } from './seed-ledger.ts';
 import { seedLesson } from './tamper.ts';
@@ -137,8 +136,8 @@ describe('a bundle', () => {
 
   it.each(EDITS)('with %s changed is refused, with the location', (field, index, change) => {
     const of = settled.receipts.predictions[index]!;
-    const before = toHex(encode(Prediction, of));
-    const after = toHex(encode(Prediction, { ...of, ...change(of) }));
+    const before = encode(Prediction, of).toHex();
+    const after = encode(Prediction, { ...of, ...change(of) }).toHex();
     const checked = checkBundle(bundle.replace(before, after), rules);
     expect(checked.ok).toBe(false);
     expect(checked.failures[0]).toMatchObject({ check: 'branch', receipt: `predictions[${index}]`, field });
@@ -161,7 +160,7 @@ describe('a bundle', () => {
     const file = join(folder, 'bundle.json');
     writeFileSync(file, bundle);
     const { genesisRoot } = settled.chain.rules;
-    await verifyBundleFile(file, toHex(genesisRoot), true);
+    await verifyBundleFile(file, genesisRoot.toHex(), true);
     await expect(verifyBundleFile(file, '0'.repeat(64), true)).rejects.toMatchObject({
       code: 'AUDIT_INVALID',
     });

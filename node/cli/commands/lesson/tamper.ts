@@ -14,7 +14,6 @@ import { withChainCopy } from '../../../daemon/store/chain/chain-copy.ts';
 import type { ChainStore } from '../../../daemon/store/chain/chain-store.ts';
 import { type PredictionFailure, verifyPredictions } from '../../../daemon/store/chain/verify-predictions.ts';
 import { proofRules } from '../../../outputs/proofs/verify.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { brokenSeedBlock, type SeedPrediction, seedLedger } from './seed-ledger.ts';
 
@@ -102,8 +101,8 @@ function editedReceipts(receipts: Receipts, edit: Edit): Receipts {
 /** Applies the edit to a bundle's text, keeping it canonical. */
 export function editedBundle(text: string, prediction: Prediction, edit: Edit): string {
   return text.replace(
-    toHex(encode(Prediction, prediction)),
-    toHex(encode(Prediction, edited(prediction, edit))),
+    encode(Prediction, prediction).toHex(),
+    encode(Prediction, edited(prediction, edit)).toHex(),
   );
 }
 

@@ -9,7 +9,6 @@ import { type Sharing, SUBSTITUTED, TRADE_KINDS } from '../../../chain/protocol/
 import type { CheckedCertificate } from '../../../outputs/proofs/certificate-file.ts';
 import { finalityLines } from '../../../outputs/proofs/finality-notes.ts';
 import { kwhText, moneyText, priceText, timeText, withCurrency } from '../../../outputs/reports/format.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 
 /** A Merkle branch as returned by `chain_getProof`, in hex. */
 export interface Branch {
@@ -63,10 +62,10 @@ export function factText(fact: ProvenFact, currency: string): string {
     case 'trade': {
       const { step, kind, seller, buyer, energyWh, priceMicroEurPerKwh } = fact.value;
       const price = `${priceText(priceMicroEurPerKwh)} ${currency}/kWh`;
-      return `trade ${toHex(fact.root)}: ${nameOf(seller)} sold ${nameOf(buyer)} ${kwhText(energyWh)} kWh at ${price} in step ${step} (${formatTradeKind(TRADE_KINDS[kind] ?? String(kind))})`;
+      return `trade ${fact.root.toHex()}: ${nameOf(seller)} sold ${nameOf(buyer)} ${kwhText(energyWh)} kWh at ${price} in step ${step} (${formatTradeKind(TRADE_KINDS[kind] ?? String(kind))})`;
     }
     case 'transaction':
-      return `transaction ${toHex(fact.root)}: ${formatTerm(kindOf(fact.value.body))} of ${nameOf(fact.value.body.account)} for step ${fact.value.body.step}`;
+      return `transaction ${fact.root.toHex()}: ${formatTerm(kindOf(fact.value.body))} of ${nameOf(fact.value.body.account)} for step ${fact.value.body.step}`;
     case 'settlement': {
       const { step, member, importWh, exportWh, flags, sharing, incentives } = fact.value;
       const how = (flags & SUBSTITUTED) === 0 ? 'metered' : 'substituted';
@@ -131,15 +130,15 @@ export function provenLines(proven: ProvenFile, currency: string, limit = 20): s
     ...(facts.length > limit ? [`and ${facts.length - limit} more`] : []),
     ...(headers.length === 1 && first !== undefined
       ? [
-          `header ${first.height} ${toHex(first.id)}: work and signature of ${accountName(first.author)}, ${timeText(first.timestampMs)}`,
+          `header ${first.height} ${first.id.toHex()}: work and signature of ${accountName(first.author)}, ${timeText(first.timestampMs)}`,
         ]
       : [`${headers.length} headers: work and signatures of their authors`]),
     ...[...vouching].map(
       (miner) =>
         `note: only ${accountName(miner)} vouches for a signing key that is not in the genesis; compare the block hash with a node`,
     ),
-    ...(tip === null ? [] : [`unbroken chain up to ${toHex(tip)}`]),
-    `genesis root ${toHex(genesisRoot)}`,
+    ...(tip === null ? [] : [`unbroken chain up to ${tip.toHex()}`]),
+    `genesis root ${genesisRoot.toHex()}`,
     ...(notFinal > 0 && notFinal < facts.length
       ? [`${facts.length - notFinal} of ${facts.length} facts are final; the other ${notFinal}:`]
       : []),

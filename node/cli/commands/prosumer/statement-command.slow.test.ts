@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { genesisToJson } from '../../../chain/protocol/genesis-file.ts';
 import { createFixture, type Fixture } from '../../../daemon/api/testing/access.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { run, serve } from '../../testing/served-chain.ts';
 
 let fixture: Fixture;
@@ -94,7 +93,7 @@ describe('wattmesh proof', () => {
     expect((await ask('proof', 'policy', '--out', sound)).code).toBe(0);
     const text = readFileSync(sound, 'utf8');
     const changed = file('changed.json');
-    const root = toHex(fixture.core.chain.rules.genesisRoot);
+    const root = fixture.core.chain.rules.genesisRoot.toHex();
     const digit = text.lastIndexOf('"branch": "') + '"branch": "'.length + 100;
     const other = text[digit] === '0' ? '1' : '0';
     writeFileSync(changed, `${text.slice(0, digit)}${other}${text.slice(digit + 1)}`);
@@ -115,7 +114,7 @@ describe('wattmesh proof', () => {
     await ask('audit', 'export', '--step', '1', '--out', file('audit.json'));
     const verify = (root) => run('audit', 'verify', file('audit.json'), '--genesis', root);
 
-    expect((await verify(`0x${toHex(fixture.core.chain.rules.genesisRoot)}`)).code).toBe(0);
+    expect((await verify(`0x${fixture.core.chain.rules.genesisRoot.toHex()}`)).code).toBe(0);
     expect(await verify('f'.repeat(64))).toMatchObject({
       code: 7,
       out: expect.stringMatching(/result.*INVALID.*another community/s),

@@ -66,7 +66,8 @@ function rowOf(
   pair: { actual: Value; simulated: Value },
   currency: string,
 ): string[] {
-  const [actual, simulated] = [textOf(pair.actual), textOf(pair.simulated)];
+  const actual = textOf(pair.actual);
+  const simulated = textOf(pair.simulated);
   const format = (value: string | null): string => valueText(unit, value, currency);
   const differs = actual !== null && simulated !== null && actual !== simulated;
   return [name, format(actual), format(simulated), differs ? format(subtract(unit, simulated, actual)) : ''];

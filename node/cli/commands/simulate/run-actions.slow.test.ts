@@ -16,7 +16,7 @@ import { communityOf } from '../../../lab/studies/community/simulated-community.
 import { signerFromSeed } from '../../../platform/crypto/ed25519.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { identityFromSeed } from '../../../platform/p2p/identity.ts';
-import { fromHex, toHex } from '../../../platform/util/bytes.ts';
+import { fromHex } from '../../../platform/util/bytes.ts';
 import { sum } from '../../../platform/util/sums.ts';
 
 const SEED = '42';
@@ -50,10 +50,10 @@ describe('the community of a simulation', () => {
       expect(NodeConfig.parse(JSON.parse(readFileSync(folder.config, 'utf8')))).toMatchObject(config);
       const keys = NodeKeys.parse(JSON.parse(readFileSync(folder.keys, 'utf8')));
       const publicKeyOf = (hex: string | null) =>
-        hex === null ? null : toHex(signerFromSeed(fromHex(hex)!).publicKey);
+        hex === null ? null : signerFromSeed(fromHex(hex)!).publicKey.toHex();
       for (const purpose of ['account', 'meter', 'oracle'] as const) {
         const signer = nodes[i]!.keys[purpose];
-        expect(signer === null ? null : toHex(signer.publicKey)).toBe(publicKeyOf(keys[purpose]));
+        expect(signer === null ? null : signer.publicKey.toHex()).toBe(publicKeyOf(keys[purpose]));
       }
       expect(nodes[i]!.peerId).toBe(identityFromSeed(fromHex(keys.peer)!).peerId);
     }

@@ -72,7 +72,8 @@ function labelFaults({ faults }: Timeline, toX: Scale): Label[] {
   for (const fault of faults) {
     const { atMs, text, action = text } = fault;
     const nodes = fault.action === undefined ? [] : [fault.node!];
-    const [x, last] = [toX(atMs), series.at(-1)];
+    const x = toX(atMs);
+    const last = series.at(-1);
 
     if (last?.action === action && x - last.lastX < NEAR) {
       last.lastX = x;
@@ -115,7 +116,8 @@ function drawStalls({ stalls }: Timeline, toX: Scale, y: number): string[] {
 }
 
 function drawHeights({ heights }: Timeline, toX: Scale, y: number): string[] {
-  const [first, last] = [heights[0], heights.at(-1)];
+  const first = heights[0];
+  const last = heights.at(-1);
   if (!first || !last) return [];
 
   // The two rows at the top are for the stalls' labels.
@@ -144,7 +146,8 @@ function drawHeights({ heights }: Timeline, toX: Scale, y: number): string[] {
 
 /** Draws the running miners against the quorum, and shades the times when they are too few. */
 function drawMiners({ miners: periods }: Timeline, toX: Scale, y: number): string[] {
-  const [first, last] = [periods[0], periods.at(-1)];
+  const first = periods[0];
+  const last = periods.at(-1);
   if (!first || !last) return [];
 
   // The top row is for the title.

@@ -5,7 +5,7 @@ import { decode, encode, kindOf, payloadOf } from '../../../chain/protocol/codec
 import { transactionMessage } from '../../../chain/protocol/signing.ts';
 import { Transaction } from '../../../chain/protocol/types.ts';
 import { contractBody } from '../../../home/agent/bargaining.ts';
-import { fromHex, toHex } from '../../../platform/util/bytes.ts';
+import { fromHex } from '../../../platform/util/bytes.ts';
 import { genesisOf, type NodeAccess } from '../../access/node-access.ts';
 import { invalidParams, rejected } from '../../rpc/errors.ts';
 import type { Params, Result, RpcHandlers } from '../../rpc/schema/methods.ts';
@@ -37,7 +37,8 @@ function draftContract(access: NodeAccess, given: Params<'dev_draftContract'>): 
   const { core } = access;
   const genesis = genesisOf(access);
   const { step, energyWh, priceMicroEurPerKwh } = given;
-  const [seller, buyer] = [requireAccount(access, given.seller), requireAccount(access, given.buyer)];
+  const seller = requireAccount(access, given.seller);
+  const buyer = requireAccount(access, given.buyer);
 
   // A window that is not open yet would hide every other violation.
   const context = nextBlock(core, Math.max(core.clockMs(), orderWindow(genesis, step).fromMs));
@@ -63,7 +64,7 @@ function draftContract(access: NodeAccess, given: Params<'dev_draftContract'>): 
 
   const violation = checkTransaction(context, body);
   if (violation !== null) throw rejected(violation);
-  return { transaction: toHex(encode(Transaction, { body, signatures: [] })) };
+  return { transaction: encode(Transaction, { body, signatures: [] }).toHex() };
 }
 
 function signContract({ core, config, signer }: NodeAccess, hex: string): Result<'dev_signContract'> {
@@ -74,7 +75,7 @@ function signContract({ core, config, signer }: NodeAccess, hex: string): Result
   }
 
   const signature = signer.sign(transactionMessage(core.chain.rules.genesisRoot, body));
-  return { transaction: toHex(encode(Transaction, { body, signatures: [...signatures, signature] })) };
+  return { transaction: encode(Transaction, { body, signatures: [...signatures, signature] }).toHex() };
 }
 
 export function contractHandlers(

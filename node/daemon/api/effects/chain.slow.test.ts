@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { fakeNode } from '../../../chain/consensus/testing/helpers.ts';
 import { Block } from '../../../chain/protocol/types.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { describeReceipts } from '../blocks.ts';
 import { findBlocks } from '../history/branch.ts';
 import { createEvents } from '../subscriptions.ts';
@@ -65,7 +64,7 @@ it('chain_getInfo tells the tip, the final block and the best header apart', asy
   expect(await node.call('chain_getInfo')).toMatchObject({
     genesisHash: getBlock(0).idHex,
     height: 45,
-    stateRoot: toHex(state.root()),
+    stateRoot: state.root().toHex(),
     finalHeight: 33,
     finalHash: getBlock(33).idHex,
     finality: { quorum: 1, authors: 1, reached: true },

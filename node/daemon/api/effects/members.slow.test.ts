@@ -9,7 +9,6 @@ import {
 } from '../../../chain/market/testing/helpers.ts';
 import { createBody } from '../../../chain/protocol/codec.ts';
 import { buildAmendment, CHANGE, NEVER } from '../../../chain/protocol/membership.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { jsonOf } from '../../rpc/codec.ts';
 import { temporaryFolder } from '../../rpc/testing/server.ts';
 import { createHomeDocumentReader } from '../home/document.ts';
@@ -69,13 +68,13 @@ it('prosumer_get and member_status keep every value in its own field', async () 
       reservedNanoEur: () => 22n,
     },
   });
-  const [key, creditLimitNanoEur] = [toHex(accountSigner(1).publicKey), '200000000000'];
+  const [key, creditLimitNanoEur] = [accountSigner(1).publicKey.toHex(), '200000000000'];
 
   expect(await node.call('prosumer_get', { id: '1' })).toMatchObject({
     ...home,
     ...counters,
     key,
-    meterKey: toHex(meterSigner(1).publicKey),
+    meterKey: meterSigner(1).publicKey.toHex(),
     miner: false,
     importWh: 18,
     exportWh: 19,
@@ -146,7 +145,7 @@ it('a registration waits for 96 steps', async () => {
   });
 
   expect((await node.call('regulator_listRegistrations')).items).toMatchObject([
-    { step: 5, untilStep: 101, meterKey: toHex(meterSigner(5).publicKey) },
+    { step: 5, untilStep: 101, meterKey: meterSigner(5).publicKey.toHex() },
   ]);
   expect(await node.call('member_status')).toMatchObject({
     status: 'registered',

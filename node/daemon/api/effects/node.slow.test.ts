@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { SAMPLE_READING } from '../../rpc/schema/meters.ts';
 import { lightHandlers } from '../light.ts';
 import { listUnreadyReasons } from '../readiness.ts';
@@ -21,7 +20,7 @@ it('identifies the node, also to Ethereum clients', async () => {
 
   expect(await call('node_info')).toMatchObject({
     version: '1.2.3',
-    genesisRoot: toHex(state.genesisRoot),
+    genesisRoot: state.genesisRoot.toHex(),
     peerId: 'self',
     roles: ['oracle'],
     listen: ['/own'],

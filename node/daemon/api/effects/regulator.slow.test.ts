@@ -8,7 +8,7 @@ import {
 } from '../../../chain/market/testing/helpers.ts';
 import { CHANGE } from '../../../chain/protocol/membership.ts';
 import { Transaction } from '../../../chain/protocol/types.ts';
-import { fromHex, toHex } from '../../../platform/util/bytes.ts';
+import { fromHex } from '../../../platform/util/bytes.ts';
 import { queuePosition } from '../../access/decree-trials.ts';
 import { jsonOf } from '../../rpc/codec.ts';
 import { findNextSequence, postponeExpiry } from '../regulator/decree-queue.ts';
@@ -24,7 +24,7 @@ import {
   toNanoEur,
 } from '../testing/small-market.ts';
 
-const key = toHex(accountSigner(9).publicKey);
+const key = accountSigner(9).publicKey.toHex();
 const evidence = 'ee'.repeat(32);
 const member = 'p-0002';
 const rates = {
@@ -34,7 +34,7 @@ const rates = {
 };
 const correction = { amountNanoEur: '50000001', fromStep: 1, untilStep: 3, importWh: 0, exportWh: -6 };
 const terms = { pvWp: 1, batteryWh: 2, connectionW: 3000, creditLimitNanoEur: '4000000000', meterKey: key };
-const secondRegulator = toHex(regulatorSigner(1).publicKey);
+const secondRegulator = regulatorSigner(1).publicKey.toHex();
 
 it.each([
   [
@@ -73,7 +73,7 @@ it.each([
   [{ kind: 'tariff', tariff: '{ buyPerKwh: 0.4 }' }, { fromStep: 9 }, /0.3000 .*-> 0.4000/],
   [
     { kind: 'changeMiner', add: member },
-    { role: 0, member: 2, newKey: toHex(accountSigner(2).publicKey) },
+    { role: 0, member: 2, newKey: accountSigner(2).publicKey.toHex() },
     /add miner key \w+ of p-0002$/,
   ],
   [
@@ -119,7 +119,7 @@ it('a review refuses a repeated signature, and a decree from the moment that it 
   );
   const { signatures } = sign(body);
   const review = (clockMs, given = signatures) => {
-    const transaction = toHex(Transaction.serialize({ body, signatures: given }));
+    const transaction = Transaction.serialize({ body, signatures: given }).toHex();
     return createNode({ core: { clockMs: () => clockMs } }).call('regulator_review', { transaction });
   };
 
@@ -182,7 +182,7 @@ it('lists the authorities, and pending changes in the order of their steps', asy
     pending: [{ fromMs: toCalendarMs(20) }],
   });
   expect(await call('regulator_getAuthorities')).toMatchObject({
-    miners: [{ member: 'p-0000', key: toHex(accountSigner(0).publicKey), lastHeight: 45 }],
+    miners: [{ member: 'p-0000', key: accountSigner(0).publicKey.toHex(), lastHeight: 45 }],
     quorum: 1,
     regulatorThreshold: 1,
   });

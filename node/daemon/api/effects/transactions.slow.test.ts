@@ -2,14 +2,13 @@ import { describe, expect, it } from 'vitest';
 import { fakeNode } from '../../../chain/consensus/testing/helpers.ts';
 import { accountSigner, bid, contract } from '../../../chain/market/testing/helpers.ts';
 import { Transaction } from '../../../chain/protocol/types.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { describeTimeline, describeTransaction } from '../../rpc/timeline-text.ts';
 import { BODIES, createNode, getBlock, identify, sign, toClockMs } from '../testing/small-market.ts';
 
 const { call } = createNode();
 const terms = { step: 7, account: 1, energyWh: 10, limit: 150_000 };
 const pending = [bid(terms), bid({ ...terms, account: 2 }), bid({ ...terms, sequence: 3 })];
-const toText = (body) => toHex(Transaction.serialize(sign(body)));
+const toText = (body) => Transaction.serialize(sign(body)).toHex();
 
 it.each([
   [11, 0, 'included'],
@@ -23,7 +22,7 @@ it.each([
     status,
     blockHeight: 1,
     confirmations: tip,
-    signatures: signatures.map(toHex),
+    signatures: signatures.map((bytes) => bytes.toHex()),
     sizeBytes: toText(BODIES.contract).length / 2,
   });
 });

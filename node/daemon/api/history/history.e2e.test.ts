@@ -24,7 +24,7 @@ import {
   snapshotKey,
 } from '../../../platform/storage/layout.ts';
 import { createMemoryStore } from '../../../platform/storage/testing/memory-store.ts';
-import { fromHex, toHex } from '../../../platform/util/bytes.ts';
+import { fromHex } from '../../../platform/util/bytes.ts';
 import type { NodeAccess } from '../../access/node-access.ts';
 import { createChainStore } from '../../store/chain/chain-store.ts';
 import { migrateIndex } from '../../store/chain/index/migrate.ts';
@@ -164,7 +164,7 @@ describe('running totals', () => {
   it('let a restarted node skip old receipts, and are recomputed when corrupt', async () => {
     const { call, disk } = await archive();
     const expected = await call('prosumer_getStatement', { id: '1', ...RECENT });
-    for (const { node } of MAIN.slice(0, 128)) disk.delete(toHex(receiptsKey(node.id)));
+    for (const { node } of MAIN.slice(0, 128)) disk.delete(receiptsKey(node.id).toHex());
     disk.get(keysOf(disk, 'totals').at(-1)!)![30]! ^= 1;
     const restarted = nodeOn(disk);
     await restarted.migrate();
@@ -315,7 +315,7 @@ describe('the index', () => {
     const { persist, migrate, store } = nodeOn(disk);
     await persist(MAIN);
     const { node, execution } = MAIN.find((mined) => mined.execution.receipts.trades.length > 0)!;
-    disk.get(toHex(receiptsKey(node.id)))![30]! ^= 1;
+    disk.get(receiptsKey(node.id).toHex())![30]! ^= 1;
     await migrate();
     await store.rewrite({ height: node.height, id: node.id, receipts: execution.receipts });
     expect(keysOf(disk, 'index')).toEqual(keysOf((await archive()).disk, 'index'));
@@ -324,7 +324,7 @@ describe('the index', () => {
   it.each(['a statement', 'the table check'])('is rebuilt when %s finds an entry lost', async (finder) => {
     const node = await archive();
     const expected = await node.call('prosumer_getStatement', { id: '1' });
-    node.disk.delete(toHex(indexKey(TERMS.results, expected.readings[2]!.blockHeight)));
+    node.disk.delete(indexKey(TERMS.results, expected.readings[2]!.blockHeight).toHex());
     if (finder === 'a statement') {
       expect((await node.fail('prosumer_getStatement', { id: '1' })).data.reason).toBe('INDEX_DAMAGED');
     }

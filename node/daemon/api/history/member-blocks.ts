@@ -15,7 +15,8 @@ export async function findFirstRecordHeight(
   { from, to }: Heights,
   passes: (totals: RunningTotals) => boolean,
 ): Promise<number> {
-  let [low, high] = [Math.ceil(from / TOTALS_INTERVAL), Math.floor(to / TOTALS_INTERVAL) + 1];
+  let low = Math.ceil(from / TOTALS_INTERVAL);
+  let high = Math.floor(to / TOTALS_INTERVAL) + 1;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (passes(await view.totals(middle * TOTALS_INTERVAL))) high = middle;

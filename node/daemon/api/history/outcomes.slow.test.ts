@@ -14,7 +14,6 @@ import { requireProof } from '../../../outputs/proofs/verify.ts';
 import { statementHtml } from '../../../outputs/reports/statement/html.ts';
 import { statementProofs } from '../../../outputs/reports/statement/proofs.ts';
 import { statementCsv, statementLines } from '../../../outputs/reports/statement/text.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import type { NodeAccess } from '../../access/node-access.ts';
 import type { RpcClient } from '../../rpc/client.ts';
 import { callersOf } from '../testing/access.ts';
@@ -54,7 +53,7 @@ describe('protocol 6', () => {
     expect(rows.map((row) => row.stepSavingNanoEur)).toEqual([ct(9), '', '', '']);
 
     const { facts } = requireProof((await statementProofs(chain as unknown as RpcClient, buyer)).text);
-    expect(new Set(facts.map(({ root }) => toHex(root)))).toEqual(
+    expect(new Set(facts.map(({ root }) => root.toHex()))).toEqual(
       new Set(buyer.lines.map((line) => line.receiptId)),
     );
     expect(facts.map((fact) => factText(fact, 'EUR')).join()).toContain(

@@ -59,7 +59,8 @@ export function ensureMemberSums(sums: Sums, member: number): MemberSums {
 function combineFields<K extends string, T extends Record<K, number | bigint>>(a: T, b: T, sign: 1 | -1): T {
   const sum: Record<K, number | bigint> = { ...a };
   for (const key of Object.keys(a) as K[]) {
-    const [left, right]: [number | bigint, number | bigint] = [a[key], b[key]];
+    const left: number | bigint = a[key];
+    const right: number | bigint = b[key];
     sum[key] = typeof left === 'bigint' ? left + BigInt(sign) * BigInt(right) : left + sign * Number(right);
   }
 

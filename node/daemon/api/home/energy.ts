@@ -84,7 +84,8 @@ export function createEnergyReader(): (subject: Subject, span: Span) => Promise<
 
     // Steps of final blocks are kept for the next request; the others may be reorganised.
     const finalHeight = Math.min(view.tip.height, queries.access.core.chain.finalOnDisk().height);
-    const [final, recent]: [MeteredStep[], MeteredStep[]] = [[...known.steps], []];
+    const final: MeteredStep[] = [...known.steps];
+    const recent: MeteredStep[] = [];
     for await (const node of view.blocks('results', known.height + 1, view.tip.height)) {
       (node.height <= finalHeight ? final : recent).push(...(await readSteps(subject, node)));
     }

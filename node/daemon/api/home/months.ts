@@ -16,7 +16,6 @@ import { accountName, FUND } from '../../../chain/protocol/accounts.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
 import { stepsOfMonth } from '../../../inputs/tariffs/periods.ts';
 import { localDateAt } from '../../../platform/time/local-time.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { genesisOf } from '../../access/node-access.ts';
 import type { HomeAccount, HomeMonth, HomeSaving } from '../../rpc/home/document.ts';
 import type { FinalSaving } from '../../rpc/schema/billing.ts';
@@ -80,7 +79,7 @@ async function readLedger({ queries, view, member }: Subject, fromStep: number):
     postings.push(...lines.filter(({ counterparty }) => counterparty !== FUND));
   }
 
-  const hashOf = createHasher(toHex(genesisRoot));
+  const hashOf = createHasher(genesisRoot.toHex());
   return { postings, corrections: listCorrections({ hashOf }, { member: accountName(member), postings }) };
 }
 

@@ -56,7 +56,8 @@ const explain = (refusal: Violation): WattmeshError => rejected(refusal, listRem
 
 /** The aggregator's prices in a coming step, at the newest wholesale price. */
 export function estimateTariff(access: NodeAccess, step: number) {
-  const [genesis, state] = [genesisOf(access), tipState(access)];
+  const genesis = genesisOf(access);
+  const state = tipState(access);
   const { current, entries } = scheduleOf(state.policy(), state.pendingPolicies());
   const wholesaleMicroEurPerKwh = findNewestWholesale(genesis, state);
   return stepPrices(genesis, policyAt(current, entries, step), { step, wholesaleMicroEurPerKwh });

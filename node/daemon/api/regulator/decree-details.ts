@@ -16,7 +16,7 @@ import {
 } from '../../../chain/protocol/membership.ts';
 import type { StateStore } from '../../../chain/protocol/state-store.ts';
 import type { Genesis, TransactionBody } from '../../../chain/protocol/types.ts';
-import { equalBytes, toHex } from '../../../platform/util/bytes.ts';
+import { equalBytes } from '../../../platform/util/bytes.ts';
 import { jsonOf } from '../../rpc/codec.ts';
 import { warnOfShortening } from '../../rpc/suspension-warning.ts';
 import { formatAnnouncement } from '../incentives.ts';
@@ -51,7 +51,7 @@ function formatAmendment(genesis: Genesis, state: StateStore, amendment: Amendme
     batteryWh !== undefined && `battery ${batteryWh} Wh`,
     connectionW !== undefined && `connection ${connectionW} W`,
     creditLimitNanoEur !== undefined && `credit limit ${formatExactAmount(state, creditLimitNanoEur)}`,
-    meterKey !== undefined && `meter key ${toHex(meterKey)}, after the time lock`,
+    meterKey !== undefined && `meter key ${meterKey.toHex()}, after the time lock`,
     leaveStep === NEVER && 'departure cancelled',
     leaves && `not billed from step ${leaveStep} (${timeOf(leaveStep)} ${timeZone}), or later if signed late`,
     leaves && isMiner && 'keeps its miner seat until: wattmesh regulator miner replace',
@@ -61,12 +61,12 @@ function formatAmendment(genesis: Genesis, state: StateStore, amendment: Amendme
 function formatAdmission(state: StateStore, body: TransactionBody): string[] {
   const { registration, terms } = readAdmission(body);
   const found = state.registrations().find(({ id }) => equalBytes(id, registration));
-  if (found === undefined) return [`registration ${toHex(registration)}`];
+  if (found === undefined) return [`registration ${registration.toHex()}`];
 
   const { key, connectionW, creditLimitNanoEur } = { ...found.member, ...terms };
   return [
-    `registration ${toHex(registration)}`,
-    `key ${toHex(key)}`,
+    `registration ${registration.toHex()}`,
+    `key ${key.toHex()}`,
     `connection ${connectionW} W, credit limit ${formatExactAmount(state, creditLimitNanoEur)}`,
   ];
 }
@@ -79,8 +79,8 @@ function formatAuthorityChange(state: StateStore, change: AuthorityChange): stri
     role === 'miner' && account !== undefined ? ` of ${accountName(account)}` : '';
 
   return [
-    oldKey.some(Boolean) && `remove ${role} key ${toHex(oldKey)}${of(holder)}`,
-    newKey.some(Boolean) && `add ${role} key ${toHex(newKey)}${of(member)}`,
+    oldKey.some(Boolean) && `remove ${role} key ${oldKey.toHex()}${of(holder)}`,
+    newKey.some(Boolean) && `add ${role} key ${newKey.toHex()}${of(member)}`,
     role === 'regulator' && `signatures needed afterwards: ${threshold}`,
   ].filter((line) => line !== false);
 }

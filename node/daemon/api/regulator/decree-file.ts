@@ -3,7 +3,7 @@ import { ByteListType, ContainerType, ListCompositeType, type ValueOf } from '@c
 import { decode, encode, kindOf } from '../../../chain/protocol/codec.ts';
 import { isDecree } from '../../../chain/protocol/kinds.ts';
 import { MAX_PENDING, Transaction } from '../../../chain/protocol/types.ts';
-import { fromHex, toHex } from '../../../platform/util/bytes.ts';
+import { fromHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { rejected } from '../../rpc/errors.ts';
 
@@ -25,8 +25,8 @@ export const NO_BASIS = new Uint8Array();
 export function encodeDecreeFile(file: DecreeFile): string {
   const { transactions, earlier, basis } = file;
   if (transactions.length === 1 && earlier.length === 0 && basis.length === 0)
-    return toHex(encode(Transaction, transactions[0]!));
-  return PREFIX + toHex(encode(DecreeFile, file));
+    return encode(Transaction, transactions[0]!).toHex();
+  return PREFIX + encode(DecreeFile, file).toHex();
 }
 
 function parse(hex: string): DecreeFile | null {

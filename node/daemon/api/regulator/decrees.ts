@@ -8,7 +8,7 @@ import { type Signer, transactionMessage, verifySignature } from '../../../chain
 import type { Transaction, TransactionBody, Upgrade } from '../../../chain/protocol/types.ts';
 import { rulesOfState, stateVersion } from '../../../chain/protocol/versions.ts';
 import { LOCATION_GRID_MICRO_DEG } from '../../../inputs/config/node-config.ts';
-import { equalBytes, fromHex, toHex } from '../../../platform/util/bytes.ts';
+import { equalBytes, fromHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { genesisOf, type NodeAccess, tipState } from '../../access/node-access.ts';
 import type { PolicySchedule } from '../../roles/policy/schedule.ts';
@@ -70,7 +70,7 @@ export function requireRegulatorKey(access: NodeAccess): OwnKey {
 
   throw new WattmeshError({
     code: 'REGULATOR_KEY_UNKNOWN',
-    message: `this node's key ${toHex(signer.publicKey)} is not a regulator key of this community`,
+    message: `this node's key ${signer.publicKey.toHex()} is not a regulator key of this community`,
     remedy: 'list the regulator keys: wattmesh regulator policy --json',
   });
 }
@@ -241,7 +241,7 @@ function describeDecree(access: NodeAccess, file: DecreeFile): Decree {
     step: body.step,
     sequence: body.sequence,
     transaction: encodeDecreeFile(isSingleAndSigned ? { ...file, earlier: [], basis: NO_BASIS } : file),
-    signedBy: votes.map(({ regulator }) => toHex(regulators[regulator]!)),
+    signedBy: votes.map(({ regulator }) => regulators[regulator]!.toHex()),
     missing,
     details: isPolicyFile(file)
       ? formatPolicyDetails(

@@ -104,7 +104,8 @@ export function followChain(access: NodeAccess, regulator: Regulator): () => Pro
     regulator.noteAnnouncement && trackAnnouncements(access, regulator.noteAnnouncement);
 
   return async () => {
-    const [tip, final] = [chain.tip(), chain.final()];
+    const tip = chain.tip();
+    const final = chain.final();
     if (observeTip !== undefined) {
       observedTip = rewindToBranch(chain, observedTip, tip);
       for (const node of blocksFrom(chain, Math.max(observedTip.height, chain.baseHeight()) + 1, tip)) {

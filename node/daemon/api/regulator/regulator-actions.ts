@@ -7,7 +7,6 @@ import { bodyRoot, kindOf, payloadOf, transactionIdHex } from '../../../chain/pr
 import type { RegulatorAction } from '../../../chain/protocol/receipts.ts';
 import type { StateStore } from '../../../chain/protocol/state-store.ts';
 import type { TransactionBody } from '../../../chain/protocol/types.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { type NodeAccess, tipState } from '../../access/node-access.ts';
 import type { Params, Result } from '../../rpc/schema/methods.ts';
 import { OBJECTIVE_NAMES } from '../../rpc/schema/regulator.ts';
@@ -38,8 +37,8 @@ function listPendingChanges(state: StateStore): Page['pending'] {
     kind: PENDING_KINDS[kind] ?? 'expulsion',
     member: accountName(member),
     fromStep,
-    action: toHex(transaction),
-    key: isZero(key) ? null : toHex(key),
+    action: transaction.toHex(),
+    key: isZero(key) ? null : key.toHex(),
   }));
   const upgrades = communityWide('upgrade', state.schedule().pending);
 
@@ -55,9 +54,9 @@ function buildObjectiveField(body: TransactionBody): Pick<Row, 'objective'> {
 async function readRow(access: NodeAccess, node: HeaderNode, action: RegulatorAction): Promise<Row> {
   const { member, fromStep, untilStep } = action;
   const hasTransaction = !isZero(action.transaction);
-  const root = toHex(action.transaction);
+  const root = action.transaction.toHex();
   const { transactions } = hasTransaction ? await readBlock(access, node) : { transactions: [] };
-  const transaction = transactions.find(({ body }) => toHex(bodyRoot(body)) === root);
+  const transaction = transactions.find(({ body }) => bodyRoot(body).toHex() === root);
 
   return {
     kind: ACTION_KINDS[action.kind]!,

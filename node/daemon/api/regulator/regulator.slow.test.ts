@@ -5,7 +5,6 @@ import { createBody, encode } from '../../../chain/protocol/codec.ts';
 import { transactionMessage } from '../../../chain/protocol/signing.ts';
 import { Transaction } from '../../../chain/protocol/types.ts';
 import { signerFromSeed } from '../../../platform/crypto/ed25519.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import type { ParamsInput, Result } from '../../rpc/schema/methods.ts';
 import { OBJECTIVE_NAMES } from '../../rpc/schema/regulator.ts';
 import { createFixture, type Fixture, VERSIONS } from '../testing/access.ts';
@@ -111,17 +110,17 @@ describe.each(VERSIONS)('on protocol %i', (version) => {
       expect(await own.fail('member_register')).toMatchObject({ data: { reason: 'TX_DUPLICATE' } });
       const { items } = await fixture.call('regulator_listRegistrations');
       expect(items).toHaveLength(1);
-      expect(items[0]).toMatchObject({ id: sent.registration, key: toHex(JOINER.publicKey), ...HOME });
+      expect(items[0]).toMatchObject({ id: sent.registration, key: JOINER.publicKey.toHex(), ...HOME });
 
       const half = await propose(2, early);
       expect(half).toMatchObject({ status: 'partly-signed', id: null, kind: 'admit', missing: 1 });
-      expect(half.signedBy).toEqual([toHex(REGULATORS[2].publicKey)]);
+      expect(half.signedBy).toEqual([REGULATORS[2].publicKey.toHex()]);
       expect(fixture.core.mempool.list()).toHaveLength(0);
       const again = await cosign(2, half);
       expect({ ...again, asOf: null }).toEqual({ ...half, asOf: null });
       const whole = await cosign(0, half);
       expect(whole).toMatchObject({ status: 'pending', missing: 0 });
-      expect(whole.signedBy).toEqual([0, 2].map((index) => toHex(REGULATORS[index]!.publicKey)));
+      expect(whole.signedBy).toEqual([0, 2].map((index) => REGULATORS[index]!.publicKey.toHex()));
       await fixture.run(10_000);
 
       expect(await joiner(5).call('member_status')).toMatchObject({
@@ -167,7 +166,7 @@ describe.each(VERSIONS)('on protocol %i', (version) => {
       const payload = { side: 0, energyWh: 1, limitMicroEurPerKwh: 1 };
       const body = createBody({ kind: 'order', step: half.step, account: 0, sequence: 0, payload });
       const signatures = [REGULATORS[1].sign(transactionMessage(rules.genesisRoot, body))];
-      expect(await reason(toHex(encode(Transaction, { body, signatures })))).toBe('COSIGN_KIND');
+      expect(await reason(encode(Transaction, { body, signatures }).toHex())).toBe('COSIGN_KIND');
     });
 
     it('is refused after the window closes or another decree takes the sequence number', async () => {
@@ -290,7 +289,7 @@ describe.each(VERSIONS)('on protocol %i', (version) => {
     });
 
     it('of a key is refused for a miner', async () => {
-      const action = { kind: 'rotateKey', member: 'p-0001', key: toHex(keyOf(77).publicKey) } as const;
+      const action = { kind: 'rotateKey', member: 'p-0001', key: keyOf(77).publicKey.toHex() } as const;
       expect(await regulator(0).fail('regulator_propose', { action })).toMatchObject({
         data: { reason: 'ROTATE_MINER' },
       });

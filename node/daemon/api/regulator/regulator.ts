@@ -8,7 +8,6 @@ import type { Registration } from '../../../chain/protocol/state.ts';
 import type { StateStore } from '../../../chain/protocol/state-store.ts';
 import { isTestnetNode } from '../../../inputs/community/testnet-file.ts';
 import { findNodePolicy, type NodePolicy } from '../../../inputs/config/node-policy.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { genesisOf, type NodeAccess, tipState } from '../../access/node-access.ts';
 import { NO_METER_KEY, singleUseSigner } from '../../roles/member/without-node.ts';
 import { policyStartMs } from '../../roles/policy/schedule.ts';
@@ -40,11 +39,11 @@ function describeRegistration(
   const { key, meterKey, heating, status: _, suspendedUntilStep: __, creditLimitNanoEur, ...home } = member;
 
   return {
-    id: toHex(id),
+    id: id.toHex(),
     step,
     untilStep: step + REGISTRATION_STEPS,
-    key: toHex(key),
-    meterKey: toHex(meterKey),
+    key: key.toHex(),
+    meterKey: meterKey.toHex(),
     ...home,
     heating: HEATING_TYPES[heating] ?? 'other',
     creditLimitNanoEur: moneyToJson(creditLimitNanoEur),
@@ -76,7 +75,7 @@ export function regulatorHandlers(queries: Queries): HandlersOf<'regulator'> {
         ...(access.config.policyFile !== undefined && { hasPolicyFile: true as const }),
         fundNanoEur: moneyToJson(fund.creditNanoEur - fund.debitNanoEur),
         regulatorThreshold,
-        regulators: regulators.map((key) => toHex(key)),
+        regulators: regulators.map((key) => key.toHex()),
         timeLockSteps: params.timeLockSteps,
         nextStep: state.market().nextToClear,
         pending: state.pendingPolicies().map(({ fromStep, policy }) => ({
@@ -100,7 +99,7 @@ export function regulatorHandlers(queries: Queries): HandlersOf<'regulator'> {
     regulator_registerHome: handleSigning(access, 'regulator_registerHome', ({ home }) => {
       const signer = singleUseSigner();
       const body = registrationBody(memberOfHome(home, signer.publicKey, NO_METER_KEY), lastOpenStep(access));
-      const registration = toHex(bodyRoot(body));
+      const registration = bodyRoot(body).toHex();
       return prepareWrite(access, { body, signer, duplicate: 'repeat the command' }, { registration });
     }),
     regulator_priceFinalReading: (params) => priceFinalReading(queries, params),

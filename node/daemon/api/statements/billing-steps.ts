@@ -6,7 +6,7 @@ import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
 import { encode } from '../../../chain/protocol/codec.ts';
 import type { StateStore } from '../../../chain/protocol/state-store.ts';
 import { Policy } from '../../../chain/protocol/types.ts';
-import { equalBytes, toHex } from '../../../platform/util/bytes.ts';
+import { equalBytes } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { genesisOf, type NodeAccess } from '../../access/node-access.ts';
 import { amountsToJson, moneyToJson } from '../../rpc/codec.ts';
@@ -111,7 +111,7 @@ function describeSteps(steps: readonly OpenedStep[]): Pick<Page, 'items' | 'poli
     };
   });
 
-  return { items, policies: policies.map((policy) => toHex(encode(Policy, policy))) };
+  return { items, policies: policies.map((policy) => encode(Policy, policy).toHex()) };
 }
 
 /**

@@ -7,7 +7,6 @@ import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
 import { stepsOfMonth } from '../../../inputs/tariffs/periods.ts';
 import { localDateAt } from '../../../platform/time/local-time.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { declaredLocale } from '../../access/locale.ts';
 import { genesisOf } from '../../access/node-access.ts';
@@ -173,7 +172,8 @@ async function readPrunedPage(
   const { raw } = queries.access.store;
   const { firstStep } = view.base;
   const position = params.cursor ?? encodePrunedCursor(params.fromStep);
-  const [height, fromStep] = [Number.parseInt(position, 10), Number.parseInt(position.slice(-64), 16)];
+  const height = Number.parseInt(position, 10);
+  const fromStep = Number.parseInt(position.slice(-64), 16);
 
   if (fromStep === firstStep && height <= view.tip.height) {
     const cursor =
@@ -246,7 +246,7 @@ async function getActivity(
     return { ...item, laterNanoEur, balanceNanoEur, final: finals[item.member] };
   });
 
-  return { items, genesisRoot: toHex(access.core.chain.rules.genesisRoot), nextCursor, asOf: view.asOf };
+  return { items, genesisRoot: access.core.chain.rules.genesisRoot.toHex(), nextCursor, asOf: view.asOf };
 }
 
 export function billingHandlers(queries: Queries, limits = PAGE): HandlersOf<'billing'> {

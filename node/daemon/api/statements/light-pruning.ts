@@ -47,7 +47,8 @@ async function collectSteps(
     steps.set(step, { step, openingNanoEur: 0n, posted: [], readings: [], settled: [], actions: [] });
   }
 
-  const [start, end] = [await view.boundary(fromStep), await view.boundary(untilStep)];
+  const start = await view.boundary(fromStep);
+  const end = await view.boundary(untilStep);
   for await (const node of view.blocks('results', start.startHeight, end.endHeight)) {
     const { linesOf, receipts } = await readEntries(queries, node, await view.policies(node));
     const pruned = { height: node.height, idHex: node.idHex };

@@ -7,7 +7,6 @@ import { emptyReceipts } from '../../../chain/market/context.ts';
 import { ask, bid, sealed } from '../../../chain/market/testing/helpers.ts';
 import { transactionIdHex } from '../../../chain/protocol/codec.ts';
 import type { Transaction } from '../../../chain/protocol/types.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { createRng } from '../../../platform/util/rng.ts';
 import type { NodeAccess } from '../../access/node-access.ts';
 import { queriesOf } from '../queries.ts';
@@ -197,7 +196,7 @@ describe.each(VERSIONS)('on protocol %i', (version) => {
     it('adds up on light nodes that share the receipts, but hold only their own orders', async () => {
       const { access } = await sealedChain();
       const { chain } = access.core;
-      const receipts = async (id: Uint8Array) => chain.execution(chain.node(toHex(id))!).receipts;
+      const receipts = async (id: Uint8Array) => chain.execution(chain.node(id.toHex())!).receipts;
 
       for (const account of [4, 2, 3]) {
         const block = (idHex: string) => ({

@@ -17,7 +17,6 @@ import { installHasher } from '../../../platform/crypto/hasher.ts';
 import type { Miner } from '../../../platform/miner/miner.ts';
 import type { Network } from '../../../platform/p2p/interface.ts';
 import { createMemoryStore } from '../../../platform/storage/testing/memory-store.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import type { NodeAccess } from '../../access/node-access.ts';
 import { createDispatcher, type Dispatcher } from '../../rpc/dispatch.ts';
 import { DEFAULT_LIMITS } from '../../rpc/limits.ts';
@@ -269,7 +268,7 @@ function createFakeParts(simulation: Simulation, core: () => Core) {
       simulation.submit(0, transaction);
       const effects = core().step({ type: 'submit', requestId: 9, transaction }, now());
       const done = effects.find((effect) => effect.type === 'submitted');
-      return { idHex: toHex(transactionId(transaction)), violation: done!.violation };
+      return { idHex: transactionId(transaction).toHex(), violation: done!.violation };
     },
     saveRequest: () => Promise.reject(new Error('this fixture keeps no request ids')),
     setMining: (on: boolean) => void core().step({ type: 'setMining', on }, now()),

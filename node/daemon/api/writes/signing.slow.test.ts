@@ -8,7 +8,6 @@ import {
   regulatorSigner,
 } from '../../../chain/market/testing/helpers.ts';
 import { Transaction } from '../../../chain/protocol/types.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { createRpcClient } from '../../rpc/client.ts';
 import { findMethod, METHOD_NAMES } from '../../rpc/schema/methods.ts';
 import { SIGNING_METHODS } from '../../rpc/signing-methods.ts';
@@ -58,7 +57,7 @@ const PARAMS = {
       { step: 5, sequence: 0 },
       { member: 1, untilStep: 0, evidence: new Uint8Array(32) },
     );
-    return { transaction: toHex(Transaction.serialize({ body, signatures: [] })) };
+    return { transaction: Transaction.serialize({ body, signatures: [] }).toHex() };
   },
 };
 

@@ -2,7 +2,6 @@
 import { request } from 'node:http';
 import { describe, expect, it } from 'vitest';
 import { Transaction } from '../../../chain/protocol/types.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { until } from '../../../platform/util/testing/until.ts';
 import { callBody, rpc, startTestServer } from '../../rpc/testing/server.ts';
 import { client } from '../../rpc/testing/socket-client.ts';
@@ -127,7 +126,7 @@ it("treats a client's own transactions alike", async () => {
   await other.call('market_cancelOrder', { id });
   const [order, second, cancel] = other.access.core.outbox
     .list()
-    .map(({ transaction }) => ({ transaction: toHex(Transaction.serialize(transaction)) }));
+    .map(({ transaction }) => ({ transaction: Transaction.serialize(transaction).toHex() }));
 
   const node = await startNode();
   await node.call('tx_submit', order);

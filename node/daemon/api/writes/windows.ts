@@ -89,7 +89,8 @@ export function listOpenSteps(access: NodeAccess, findStepWindow = orderWindow):
     return steps.filter((step) => clockMs < findStepWindow(genesis, step).untilMs);
   };
 
-  const [tipMs, nowMs] = [access.core.clockMs(), readOwnClockMs(access)];
+  const tipMs = access.core.clockMs();
+  const nowMs = readOwnClockMs(access);
   const steps = listAt(tipMs);
   if (steps.some((step) => nowMs < findStepWindow(genesis, step).untilMs) || !mayBeBehind(access))
     return steps;

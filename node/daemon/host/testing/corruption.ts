@@ -11,7 +11,7 @@ import { decodeCommit } from '../../../platform/storage/commit.ts';
 import type { Store } from '../../../platform/storage/interface.ts';
 import { addressesKey, parseKey, tipKey } from '../../../platform/storage/layout.ts';
 import { openLevelStore } from '../../../platform/storage/level-store.ts';
-import { equalBytes, fromHex, toHex } from '../../../platform/util/bytes.ts';
+import { equalBytes, fromHex } from '../../../platform/util/bytes.ts';
 import { assert, WattmeshError } from '../../../platform/util/errors.ts';
 import { createRng, type Rng } from '../../../platform/util/rng.ts';
 import { until } from '../../../platform/util/testing/until.ts';
@@ -71,7 +71,7 @@ export async function createIntactFolder(life: RecordedRun): Promise<IntactFolde
 async function contentOf(store: Store): Promise<Map<string, Uint8Array>> {
   const records = new Map<string, Uint8Array>();
   for await (const entry of store.range(Uint8Array.of(0), Uint8Array.of(255))) {
-    records.set(toHex(entry.key), 'damaged' in entry ? Uint8Array.of() : entry.value);
+    records.set(entry.key.toHex(), 'damaged' in entry ? Uint8Array.of() : entry.value);
   }
   return records;
 }
@@ -199,13 +199,13 @@ async function lostGuards(
     finality: finalityOf(options.rules.genesis),
     member: options.miner!.member,
   });
-  const known = new Set(ownBlocks.map(({ parent }) => toHex(parent)));
-  const { finalHeight } = decodeCommit(records.get(toHex(tipKey()))!)!;
+  const known = new Set(ownBlocks.map(({ parent }) => parent.toHex()));
+  const { finalHeight } = decodeCommit(records.get(tipKey().toHex())!)!;
   let lost = 0;
   for (const [key, value] of records) {
     const parsed = parseKey(fromHex(key)!);
     if (parsed?.family !== 'authored') continue;
-    if (decodeAuthored(value)!.height > finalHeight && !known.has(toHex(parsed.id))) lost += 1;
+    if (decodeAuthored(value)!.height > finalHeight && !known.has(parsed.id.toHex())) lost += 1;
   }
   return lost;
 }
@@ -240,7 +240,7 @@ function wrongRecords(
   for (const [key, value] of records) {
     const parsed = parseKey(fromHex(key)!);
     if (parsed === null || !['block', 'header', 'receipts'].includes(parsed.family)) continue;
-    if (!('id' in parsed) || !main.has(toHex(parsed.id))) continue;
+    if (!('id' in parsed) || !main.has(parsed.id.toHex())) continue;
     const now = held.get(key);
     if (now === undefined) return `${parsed.family} ${key} is missing`;
     if (!equalBytes(now, value)) return `${parsed.family} ${key} is another`;

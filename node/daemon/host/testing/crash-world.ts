@@ -16,7 +16,7 @@ import type { Miner, MiningJob } from '../../../platform/miner/miner.ts';
 import { decodeCommit } from '../../../platform/storage/commit.ts';
 import type { Store, StoreOp } from '../../../platform/storage/interface.ts';
 import { addressesKey, parseKey } from '../../../platform/storage/layout.ts';
-import { bytesFromBigint, toHex } from '../../../platform/util/bytes.ts';
+import { bytesFromBigint } from '../../../platform/util/bytes.ts';
 import { assert } from '../../../platform/util/errors.ts';
 import { createRng, type Rng } from '../../../platform/util/rng.ts';
 import { type ReadOptions, readChain } from '../../store/chain/open-chain.ts';
@@ -221,8 +221,8 @@ function recordingStore(
   const begin = () => onBegin({ pending: [...pending], syncedTip, guards: [...guards] });
   const note = (op: StoreOp): void => {
     const parsed = parseKey(op.key);
-    if (parsed?.family === 'authored') guards.push(toHex(parsed.id));
-    if (parsed?.family === 'tip' && op.type === 'put') syncedTip = toHex(decodeCommit(op.value)!.tipId);
+    if (parsed?.family === 'authored') guards.push(parsed.id.toHex());
+    if (parsed?.family === 'tip' && op.type === 'put') syncedTip = decodeCommit(op.value)!.tipId.toHex();
   };
   return {
     ...store,

@@ -43,7 +43,9 @@ export function createLine(
   const queue: { atMs: number; event: CoreEvent }[] = [];
   const requests: { atMs: number; peer: string; protocol: string; answerBytes: number }[] = [];
   const clock = { skewMs: 0 };
-  let [nowMs, wakeMs, freeMs] = [0, Number.POSITIVE_INFINITY, 0];
+  let nowMs = 0;
+  let wakeMs = Number.POSITIVE_INFINITY;
+  let freeMs = 0;
 
   async function send({ peer, protocol, bytes, requestId, timeoutMs }: Request): Promise<void> {
     const answer = await peers.get(peer)!(protocol, bytes);

@@ -15,7 +15,6 @@ import {
 } from '../../../chain/protocol/wire.ts';
 import type { Miner } from '../../../platform/miner/miner.ts';
 import type { GossipVerdict, Network } from '../../../platform/p2p/interface.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import type { ChainStore } from '../../store/chain/chain-store.ts';
 import { createRepair, type Repair } from '../../store/chain/repair.ts';
 import type { Damage } from '../../store/chain/stored-records.ts';
@@ -39,14 +38,14 @@ export function createTestPeer(chain: {
       const asked = decode(HeadersRequest, bytes)!;
       const path = new Map<string, HeaderNode>();
       for (let node: HeaderNode | null = tip; node !== null; node = node.parent) path.set(node.idHex, node);
-      const fork = asked.locator.map((id) => path.get(toHex(id))).find((node) => node !== undefined);
+      const fork = asked.locator.map((id) => path.get(id.toHex())).find((node) => node !== undefined);
       const above = [...path.values()].reverse().slice((fork ?? genesis).height + 1);
       return encode(
         HeadersAnswer,
         above.slice(0, Math.min(asked.limit, MAX_HEADERS)).map((node) => node.signed),
       );
     }
-    const blocks = decode(BlocksRequest, bytes)!.map((id) => chain.block(toHex(id)));
+    const blocks = decode(BlocksRequest, bytes)!.map((id) => chain.block(id.toHex()));
     return blocks.some((block) => block === undefined) ? null : encode(BlocksAnswer, blocks as Block[]);
   };
 }

@@ -14,7 +14,7 @@ import { revealWindow } from '../../../chain/market/windows.ts';
 import { createBody, kindOf, payloadOf } from '../../../chain/protocol/codec.ts';
 import { Genesis, type OrderPayload, type TransactionBody } from '../../../chain/protocol/types.ts';
 import { removeTemporaryFiles, writeFileAtomic } from '../../../platform/files/atomic-write.ts';
-import { equalBytes, fromHex, toHex } from '../../../platform/util/bytes.ts';
+import { equalBytes, fromHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { nextBlock } from '../../store/chain/next-block.ts';
 
@@ -143,7 +143,7 @@ export function createSealedOrders(given: {
       const { step, account, sequence } = body;
       const { side, energyWh, limitMicroEurPerKwh } = payloadOf(body, 'order');
       const order = { side, energyWh, limitMicroEurPerKwh };
-      const entry = entryOf({ step, account, sequence, order, saltHex: toHex(salt(SALT_BYTES)) });
+      const entry = entryOf({ step, account, sequence, order, saltHex: salt(SALT_BYTES).toHex() });
 
       // Saved before the commitment is sent: without the salt, the order could not be revealed.
       try {

@@ -37,7 +37,8 @@ export function readStepStart(genesis: Genesis, meter: MainMeterFlow, step: numb
 
   const { stepNominalMs, stepMs } = genesis.params;
   const lateMs = Math.max(LATE.calendarMs, (LATE.wallMs * stepNominalMs) / stepMs, start.gapMs / 2);
-  const [before, after] = [meter.findRegister(startMs - lateMs), meter.findRegister(startMs + lateMs)];
+  const before = meter.findRegister(startMs - lateMs);
+  const after = meter.findRegister(startMs + lateMs);
   if (before === null || after === null) return null;
 
   return {
@@ -69,7 +70,8 @@ export function createMembersSum(genesis: Genesis, findConnectionW: (member: num
     // The first reading after a gap covers the whole gap.
     const isExact = ({ member, flags, sharing }: Lines[number]): boolean =>
       !(flags & SUBSTITUTED) && !substituted.has(member) && (sharing?.metering ?? 0) === 0;
-    const [lines, unknown] = [settled.filter(isExact), settled.filter((line) => !isExact(line))];
+    const lines = settled.filter(isExact);
+    const unknown = settled.filter((line) => !isExact(line));
     substituted = new Set(settled.flatMap(({ member, flags }) => (flags & SUBSTITUTED ? member : [])));
 
     // Unmetered load goes on in quiet steps, so the day's mean flow counts if it is larger.

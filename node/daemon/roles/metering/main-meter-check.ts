@@ -340,7 +340,8 @@ export function createMainMeterCheck(options: CheckOptions) {
         settledStep = step;
 
         const members = sumMembers(lines.filter((line) => line.step === step));
-        const [start, end] = [check.starts.get(step), check.starts.get(step + 1)];
+        const start = check.starts.get(step);
+        const end = check.starts.get(step + 1);
         if (!start || !end || step === check.mismatch?.step) continue;
 
         const toleranceWh = members.toleranceWh + start.slackWh + end.slackWh;

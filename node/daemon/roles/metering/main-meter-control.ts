@@ -260,8 +260,10 @@ function createMover({ genesis, meter, home }: ControlOptions, findOffsetW: () =
   /** Before this, the battery followed its plan or the meter may have been wrong, so that energy is not made up. */
   let followedFromMs = 0;
   /** The set-point before the last move, and when the register last changed. */
-  let [beforeW, answeredW] = [0, 0];
-  let [lastPowerW, unanswered] = [0, 0];
+  let beforeW = 0;
+  let answeredW = 0;
+  let lastPowerW = 0;
+  let unanswered = 0;
 
   function limitChangeW(last: Move, errorW: number, powerW: number): number {
     const { stillMs, resolutionWh } = meter.describeRegister();

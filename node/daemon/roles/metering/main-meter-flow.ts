@@ -101,7 +101,8 @@ export function createMainMeterFlow({ stepNominalMs, stepMs }: Genesis['params']
 
   function interpolateWh(atMs: number): number {
     const index = readings.findLastIndex((reading) => reading.atMs <= atMs);
-    const [before, after] = [readings[index], readings[index + 1]];
+    const before = readings[index];
+    const after = readings[index + 1];
     if (before === undefined || after === undefined) return (before ?? after!).netWh;
 
     return before.netWh + ((after.netWh - before.netWh) * (atMs - before.atMs)) / (after.atMs - before.atMs);
@@ -121,7 +122,8 @@ export function createMainMeterFlow({ stepNominalMs, stepMs }: Genesis['params']
     describeRegister: register.describe,
     findRegister(atMs) {
       const index = readings.findLastIndex((reading) => reading.atMs <= atMs);
-      const [before, after] = [readings[index], readings[index + 1]];
+      const before = readings[index];
+      const after = readings[index + 1];
       return before && after ? { netWh: interpolateWh(atMs), gapMs: after.atMs - before.atMs } : null;
     },
     measure(stepStartMs) {

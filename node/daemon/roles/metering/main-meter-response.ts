@@ -126,7 +126,8 @@ function fitResponse(
   };
 
   // The set-points also count, because it may be the home's own meter that is late.
-  const [least, most] = [SOUND_RATIO.least, SOUND_RATIO.most / share];
+  const least = SOUND_RATIO.least;
+  const most = SOUND_RATIO.most / share;
   const sound = pickBest([
     ...SOUND_LAGS.map((lag) => fitResponse(lag, least, most)),
     fitResponse(1, least, most, 'askedW'),

@@ -55,7 +55,8 @@ async function countedAnchor(context: StepContext, current: Anchor | null, end: 
 /** The part of the jump from the closing to the opening register that the gateway may have counted as consumption. */
 function overcountWh(record: MeterChange, name: keyof Registers, limitWh: number): number {
   if (!isReplacement(record)) return limitWh;
-  const [closing, opening] = [record.closing[name], record.opening[name]];
+  const closing = record.closing[name];
+  const opening = record.opening[name];
   const jumpWh = opening >= closing ? opening - closing : opening;
   return jumpWh <= limitWh ? jumpWh : 0;
 }

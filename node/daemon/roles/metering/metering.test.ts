@@ -9,7 +9,6 @@ import { ARRIVAL, readingOf } from '../../../home/metering/testing/helpers.ts';
 import { MeterConfig } from '../../../inputs/config/metering-config.ts';
 import { type NodeConfig, NodeConfig as NodeConfigSchema } from '../../../inputs/config/node-config.ts';
 import { loadVerifier, signerFromSeed } from '../../../platform/crypto/ed25519.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { describeMeterReading, meterHandlers, percentile99 } from '../../api/meters.ts';
 import type { Queries } from '../../api/queries.ts';
 import { calendarNow, type Metering, type MeteringOptions, meterSources, startMetering } from './metering.ts';
@@ -42,7 +41,7 @@ async function withMetering(
   try {
     running = await startMetering({
       config: configOf({ port: 0, ...metering }),
-      keys: { peer: 'aa'.repeat(32), meter: toHex(SEED), account: null, oracle: null, regulator: null },
+      keys: { peer: 'aa'.repeat(32), meter: SEED.toHex(), account: null, oracle: null, regulator: null },
       dataDir: dir,
       readingsDir: join(dir, 'readings'),
       version: '0.1.0',

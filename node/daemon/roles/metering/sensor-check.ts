@@ -45,7 +45,10 @@ const measureGapWh = (step: ComparedStep): number => inferNetWh(step) - netWh(st
  * errors cancel over a day.
  */
 function measureDriftWh(steps: readonly ComparedStep[], stepMs: number): number {
-  let [sumWh, lowestWh, highestWh, peakWh] = [0, 0, 0, 0];
+  let sumWh = 0;
+  let lowestWh = 0;
+  let highestWh = 0;
+  let peakWh = 0;
   let allowedWh = TOLERANCE.wh;
   for (const step of steps) {
     sumWh += measureGapWh(step);

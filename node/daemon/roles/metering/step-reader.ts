@@ -201,7 +201,8 @@ function findFirstFutureStep({ genesis, core }: StepReaderOptions): number {
  */
 function findMisdatedStep(options: StepReaderOptions): number | null {
   const { genesis, meterId, metering } = options;
-  const [close, latest] = [metering.store.lastClose(meterId), metering.store.latest(meterId)];
+  const close = metering.store.lastClose(meterId);
+  const latest = metering.store.latest(meterId);
   if (close === null || latest === null) return null;
 
   const receivedStep = calendarStepAt(genesis, latest.receivedMs);

@@ -117,7 +117,9 @@ class StepEnergy {
 
   /** Advances to `untilMs` at the given power, or else at the requested one with its usual error. */
   #assume(untilMs: number, stepStartMs: number, powerW: number | null): void {
-    const [fromMs, span, requests] = [this.atMs, this.#span, this.#requests];
+    const fromMs = this.atMs;
+    const span = this.#span;
+    const requests = this.#requests;
     const ms = untilMs - fromMs;
     if (ms === 0) return;
 
@@ -171,7 +173,9 @@ export function createTradeProgress(genesis: Genesis) {
   const requests = createRequests(MAX_READING_AGE_MS + stepNominalMs);
   let meter: StepEnergy | null = null;
   let delay: ReturnType<typeof createDelayEstimate>;
-  let [firstMs, newestMs, delayMs] = [0, 0, 0];
+  let firstMs = 0;
+  let newestMs = 0;
+  let delayMs = 0;
 
   return {
     stepOf,

@@ -113,7 +113,8 @@ export function ordersOf(returned: unknown, view: Pick<PolicyStep, 'members'>, t
     return sums;
   };
 
-  const [rewards, penalties] = [totals('rewards'), totals('penalties')];
+  const rewards = totals('rewards');
+  const penalties = totals('penalties');
   const entries = rewards.size + penalties.size;
   if (entries > MAX_ENTRIES)
     throw new Error(`${entries} rewards and penalties exceed ${MAX_ENTRIES} per step`);

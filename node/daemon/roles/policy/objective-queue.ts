@@ -8,7 +8,6 @@ import {
 } from '../../../chain/protocol/incentives.ts';
 import type { StateStore } from '../../../chain/protocol/state-interface.ts';
 import type { TransactionBody } from '../../../chain/protocol/types.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 
 export function createAnnouncementQueue() {
   const own = new Map<number, IncentiveRates>();
@@ -28,11 +27,11 @@ export function createAnnouncementQueue() {
       wanted = entries;
     },
     noteIssued(body: TransactionBody): void {
-      issued.set(toHex(bodyRoot(body)), payloadOf(body, 'announce').entries.at(-1)!.step);
+      issued.set(bodyRoot(body).toHex(), payloadOf(body, 'announce').entries.at(-1)!.step);
     },
     /** The state keeps no trace of a withdrawal, so only its transaction shows it. */
     noteIncluded(body: TransactionBody, isBeforeStart: boolean): void {
-      if (issued.has(toHex(bodyRoot(body)))) return;
+      if (issued.has(bodyRoot(body).toHex())) return;
       for (const { step } of payloadOf(body, 'announce').entries)
         held.set(step, isBeforeStart ? 'unknown' : 'other');
     },

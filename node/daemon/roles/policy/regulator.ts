@@ -9,7 +9,6 @@ import type { StateStore } from '../../../chain/protocol/state-interface.ts';
 import type { Genesis, TransactionBody } from '../../../chain/protocol/types.ts';
 import { rulesOfState } from '../../../chain/protocol/versions.ts';
 import type { PolicyResult } from '../../../home/analytics/kpi/policy.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { createAnnouncer } from './announcements.ts';
 import { type Order, ordersOf } from './decision.ts';
 import { BLOCK_ORDER, type Cause, createDecreeBatch, totalOf } from './decrees.ts';
@@ -94,7 +93,7 @@ function recordAction({ order, result, announcedSteps }: OpenOrder, action: Regu
 
 /** Returns a look-up of the actions that carried out an order. */
 function indexActions(actions: readonly RegulatorAction[]): (order: OpenOrder) => RegulatorAction[] {
-  const byRoot = Map.groupBy(actions, ({ transaction }) => toHex(transaction));
+  const byRoot = Map.groupBy(actions, ({ transaction }) => transaction.toHex());
   return ({ roots }) => [...roots].flatMap((root) => byRoot.get(root) ?? []);
 }
 
@@ -146,7 +145,7 @@ function createIssuer(genesis: Genesis, state: StateStore, clockMs: number, isMa
       return null;
     }
 
-    entry.roots.add(toHex(bodyRoot(body)));
+    entry.roots.add(bodyRoot(body).toHex());
     return body;
   };
 }
@@ -200,7 +199,8 @@ export function createRegulator(
   onResult: (result: PolicyResult) => void,
 ): Regulator {
   const { open, start, decide } = createDecisions(genesis, policy);
-  const [readFinal, readTip] = [createStepReader(), createStepReader()];
+  const readFinal = createStepReader();
+  const readTip = createStepReader();
   const results: PolicyResult[] = [];
   /** The steps that were decided at the tip and are not final yet, ascending. */
   const early = new Map<number, { result: PolicyResult; fingerprint: string | undefined }>();

@@ -8,7 +8,7 @@ import { Transaction } from '../../../chain/protocol/types.ts';
 import { parseAddress } from '../../../platform/p2p/addresses/addresses.ts';
 import type { Membership } from '../../../platform/p2p/interface.ts';
 import { KeyProofs, listProvenKeys } from '../../../platform/p2p/membership/credentials.ts';
-import { equalBytes, fromHex, toHex } from '../../../platform/util/bytes.ts';
+import { equalBytes, fromHex } from '../../../platform/util/bytes.ts';
 import { createMemberFinder } from '../../roles/member/own-member.ts';
 import { checkNext } from '../../store/chain/next-block.ts';
 import {
@@ -56,12 +56,12 @@ function readStatus(server: ApplicantServer, keys: readonly Uint8Array[]): Appli
   for (const { id, step, member } of state.registrations()) {
     const registrationUntilStep = step + REGISTRATION_STEPS;
     if (registrationUntilStep > nextStep && keys.some((key) => equalBytes(key, member.key)))
-      return { ...common, status: 'registered', registration: toHex(id), registrationUntilStep };
+      return { ...common, status: 'registered', registration: id.toHex(), registrationUntilStep };
   }
 
   const [sent] = keys.flatMap((key) => submittedRegistration(core, key) ?? []);
   if (sent === undefined) return { ...common, status };
-  return { ...common, status: 'submitted', registration: toHex(bodyRoot(sent)) };
+  return { ...common, status: 'submitted', registration: bodyRoot(sent).toHex() };
 }
 
 /** Accepts only the applicant's own registration: the verdict on any other transaction would reveal state. */

@@ -10,7 +10,7 @@ import { signerFromSeed } from '../../../platform/crypto/ed25519.ts';
 import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
 import { KeyProofs, type PeerPair, proveKeys } from '../../../platform/p2p/membership/credentials.ts';
 import { type FetchedGenesis, fetchGenesis } from '../../../platform/p2p/membership/fetch-genesis.ts';
-import { fromHex, toHex } from '../../../platform/util/bytes.ts';
+import { fromHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { checkFetchedGenesis, requireAccepted } from '../join.ts';
@@ -38,7 +38,7 @@ async function askSeeds(
   const genesisRoot = fromHex(termsOf(applicant).genesisRoot)!;
   const signers = membershipSigners(applicant.keys);
   const request = (pair: PeerPair) =>
-    encodeMessage({ ...message, proofs: toHex(encode(KeyProofs, proveKeys(signers, genesisRoot, pair))) });
+    encodeMessage({ ...message, proofs: encode(KeyProofs, proveKeys(signers, genesisRoot, pair)).toHex() });
 
   let failure = new WattmeshError({
     code: 'JOIN_ADDRESS',
@@ -116,11 +116,11 @@ export async function submitApplication(applicant: Applicant, requestId?: string
   const body = registrationBody(member, openStep);
   const message = transactionMessage(fromHex(termsOf(applicant).genesisRoot)!, body);
   const transaction = { body, signatures: [signer.sign(message)] };
-  const answer = { id: transactionIdHex(transaction), step: openStep, registration: toHex(bodyRoot(body)) };
+  const answer = { id: transactionIdHex(transaction), step: openStep, registration: bodyRoot(body).toHex() };
 
   if (requestId !== undefined) saveApplication(folder, { requestId, answer, isAccepted: false });
   readStatus(
-    await askSeeds(applicant, { type: 'register', transaction: toHex(encode(Transaction, transaction)) }),
+    await askSeeds(applicant, { type: 'register', transaction: encode(Transaction, transaction).toHex() }),
   );
   if (requestId !== undefined) saveApplication(folder, { requestId, answer, isAccepted: true });
   return answer;

@@ -5,7 +5,6 @@ import { authorityKeys, isKey } from '../../../chain/protocol/authorities.ts';
 import { STATUS } from '../../../chain/protocol/membership.ts';
 import type { StateStore } from '../../../chain/protocol/state-interface.ts';
 import type { KeyStatus } from '../../../platform/p2p/interface.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 
 /** A departed member waits at most this many blocks for its last bill to become final. */
 const MAX_GRACE_BLOCKS = 120;
@@ -64,15 +63,15 @@ export function createRoster(chain: RosterChain): (keys: readonly Uint8Array[]) 
     // A restarted light node has only the founders' list, with keys that may have been retired years ago.
     const memberCount = isProven(state) ? state.memberCount() : 0;
     for (let member = 0; member < memberCount; member++)
-      statuses.set(toHex(state.member(member).key), hasAccess(state, member) ? 'current' : 'departed');
-    for (const key of serviceKeys(chain, state)) statuses.set(toHex(key), 'current');
+      statuses.set(state.member(member).key.toHex(), hasAccess(state, member) ? 'current' : 'departed');
+    for (const key of serviceKeys(chain, state)) statuses.set(key.toHex(), 'current');
 
     read = { state, height };
   }
 
   return (keys) => {
     refresh();
-    const found = keys.map((key) => statuses.get(toHex(key)));
+    const found = keys.map((key) => statuses.get(key.toHex()));
     if (found.includes('current')) return 'current';
     return found.includes('departed') ? 'departed' : 'unknown';
   };

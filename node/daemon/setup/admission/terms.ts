@@ -7,7 +7,6 @@ import { type Genesis, Policy } from '../../../chain/protocol/types.ts';
 import { BPS_ONE } from '../../../chain/protocol/units.ts';
 import { stateVersion } from '../../../chain/protocol/versions.ts';
 import { isTimeZone } from '../../../platform/time/time-zone.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { mean } from '../../../platform/util/statistics.ts';
 import { latestPerStep, policyStartMs } from '../../roles/policy/schedule.ts';
@@ -71,7 +70,7 @@ export function publicTerms(chain: Chain): PublicTerms {
     protocolVersion: stateVersion(state),
     name: new TextDecoder().decode(genesis.name),
     genesisHash: chain.genesis.idHex,
-    genesisRoot: toHex(genesisRoot),
+    genesisRoot: genesisRoot.toHex(),
     development: checkGenesis(genesis, { development: false }) !== null,
     stepNominalMs: genesis.params.stepNominalMs,
     policy: publicPolicy(state.policy()),

@@ -6,7 +6,7 @@ import { blockId } from '../../../chain/protocol/codec.ts';
 import { genesisFromJson } from '../../../chain/protocol/genesis-file.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
 import { isObject } from '../../../inputs/config/json-text.ts';
-import { fromHex, toHex } from '../../../platform/util/bytes.ts';
+import { fromHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { NO_METER_KEY, unusableAccountKey } from '../../roles/member/without-node.ts';
 import { memberOfHome } from '../admission/registration.ts';
@@ -143,5 +143,5 @@ export function deriveFounding(requests: readonly FoundingRequest[], plan: Plan)
 
   const genesisText = genesisFileText(genesis, { development: false });
   const block = createGenesisBlock(genesis, createGenesisState(genesis), genesisFromJson(genesisText).nonce);
-  return { plan, requests, genesis, genesisText, genesisHash: toHex(blockId(block.signedHeader.header)) };
+  return { plan, requests, genesis, genesisText, genesisHash: blockId(block.signedHeader.header).toHex() };
 }

@@ -136,7 +136,8 @@ export async function createRequest(options: RequestOptions) {
   const isNew = !existsSync(folder.keys);
   const keys = await loadOrCreateKeys(folder, options.password);
   const { name } = file.members[index]!;
-  const [terms, home] = [Terms.parse(file), founderHome(file, index)];
+  const terms = Terms.parse(file);
+  const home = founderHome(file, index);
   const text = documentText(signRequest({ name, terms, home, mines, address }, keys));
 
   createDataFolder(dataDir);

@@ -2,7 +2,7 @@
 
 import { isAcceptableKey, type Verifier, verifySignature } from '../../../chain/protocol/signing.ts';
 import { loadVerifier, signerFromSeed } from '../../../platform/crypto/ed25519.ts';
-import { fromHex, toHex } from '../../../platform/util/bytes.ts';
+import { fromHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { digestOf, type FoundingRequest, KEY_NAMES } from './documents.ts';
 
@@ -16,7 +16,7 @@ const messageOf = (body: Omit<FoundingRequest, 'signatures'>): Uint8Array =>
 export function signRequest(content: RequestContent, seeds: ByKey): FoundingRequest {
   const signer = (name: keyof ByKey) => signerFromSeed(fromHex(seeds[name])!);
   const byKey = (of: (name: keyof ByKey) => Uint8Array) =>
-    Object.fromEntries(KEY_NAMES.map((name) => [name, toHex(of(name))])) as ByKey;
+    Object.fromEntries(KEY_NAMES.map((name) => [name, of(name).toHex()])) as ByKey;
 
   const keys = byKey((name) => signer(name).publicKey);
   const body = { format: 'wattmesh-founding-request', version: 1, ...content, keys } as const;

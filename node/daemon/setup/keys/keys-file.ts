@@ -11,7 +11,7 @@ import { readNodeConfig, variableOf } from '../../../inputs/config/layers.ts';
 import { type NodeConfig, NodeKeys } from '../../../inputs/config/node-config.ts';
 import { signerFromSeed } from '../../../platform/crypto/ed25519.ts';
 import { removeTemporaryFiles, writeFileAtomic } from '../../../platform/files/atomic-write.ts';
-import { fromHex, toHex } from '../../../platform/util/bytes.ts';
+import { fromHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { replaceAsOwner } from '../as-owner.ts';
@@ -117,7 +117,7 @@ export async function readNodeKeys(folder: DataFolder, config: NodeConfig): Prom
   return keys;
 }
 
-export const publicKeyHex = (seedHex: string): string => toHex(signerFromSeed(fromHex(seedHex)!).publicKey);
+export const publicKeyHex = (seedHex: string): string => signerFromSeed(fromHex(seedHex)!).publicKey.toHex();
 
 function formatKeysFile({ keys, password, kdf }: KeysFile): string {
   const text = `${JSON.stringify(keys, null, 2)}\n`;
@@ -155,7 +155,7 @@ export function keystoreOfKey(name: string, seedHex: string, password: string, k
 /** The seed in a keystore of one key, hex. Throws KEYS_PASSWORD, CONFIG_MISSING and CONFIG_INVALID. */
 export async function readKeystoreOfKey(path: string, password: PasswordSource): Promise<string> {
   const keystore = readJsonFile(path, Keystore);
-  const seed = toHex(openKeystore(path, keystore, await password()).secret);
+  const seed = openKeystore(path, keystore, await password()).secret.toHex();
   const isKey = /^[0-9a-f]{64}$/.test(seed);
   if (isKey && (keystore.pubkey === undefined || keystore.pubkey === publicKeyHex(seed))) return seed;
 

@@ -5,7 +5,6 @@ import type { DataFolder } from '../../../inputs/config/data-folder.ts';
 import type { NodeKeys } from '../../../inputs/config/node-config.ts';
 import { readRunningFile, readToken } from '../../../inputs/config/running-file.ts';
 import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { clientOf } from '../../rpc/client-pool.ts';
 import { writeOutput } from '../as-owner.ts';
@@ -69,7 +68,7 @@ export function storeKey(
 /** Creates the next account key, or drops the old one once the running node signs with the new one. */
 export async function advanceRotation(folder: DataFolder, file: KeysFile) {
   const { keys } = file;
-  const { nextAccount = toHex(randomBytes(32)), ...others } = keys;
+  const { nextAccount = randomBytes(32).toHex(), ...others } = keys;
   const publicKey = publicKeyHex(nextAccount);
 
   const now = await fetchRunningKey(folder);

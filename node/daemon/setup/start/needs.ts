@@ -37,7 +37,8 @@ function listDatabaseNeeds(dir: string, files: RegExp): Need[] {
 
 /** A store is a folder with two databases, one of which serves as its lock. */
 function listStoreNeeds(dir: string): Need[] {
-  const [lock, data] = [join(dir, 'lock'), join(dir, 'data')];
+  const lock = join(dir, 'lock');
+  const data = join(dir, 'data');
   const rights = existsSync(lock) && existsSync(data) ? ENTER : WRITE | ENTER;
   return [
     needFolder(dir, rights),

@@ -4,7 +4,6 @@ import { ancestorAt, findCommonAncestor, type HeaderNode } from '../../../chain/
 import { listBranch } from '../../../chain/core/block-tree.ts';
 import type { AbandonedBranch } from '../../../chain/core/events.ts';
 import type { CommitRecord } from '../../../platform/storage/commit.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import type { Records } from './stored-records.ts';
 
 /**
@@ -19,7 +18,7 @@ export function chooseTip(
   records: Records,
   { commit, finality }: { commit: CommitRecord | null; finality: Finality },
 ): { tip: HeaderNode; finalHeight: number | null; justifier: HeaderNode } {
-  const nodeOf = (id: Uint8Array | undefined) => (id === undefined ? undefined : nodes.get(toHex(id)));
+  const nodeOf = (id: Uint8Array | undefined) => (id === undefined ? undefined : nodes.get(id.toHex()));
   const committed = nodeOf(commit?.tipId);
   // Older commit records have no `finalId`: derive the final block from the committed tip.
   const final =
@@ -62,7 +61,7 @@ export function findLeftBranch(
   commit: CommitRecord | null,
   tip: HeaderNode,
 ): LeftBranch | undefined {
-  const committed = commit === null ? undefined : nodes.get(toHex(commit.tipId));
+  const committed = commit === null ? undefined : nodes.get(commit.tipId.toHex());
   if (committed === undefined) return undefined;
 
   const fork = findCommonAncestor(committed, tip);

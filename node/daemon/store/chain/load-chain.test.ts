@@ -9,7 +9,7 @@ import { installHasher } from '../../../platform/crypto/hasher.ts';
 import type { Store } from '../../../platform/storage/interface.ts';
 import { authoredKey, blockKey, headerKey, parseKey } from '../../../platform/storage/layout.ts';
 import { createMemoryStore } from '../../../platform/storage/testing/memory-store.ts';
-import { equalBytes, toHex } from '../../../platform/util/bytes.ts';
+import { equalBytes } from '../../../platform/util/bytes.ts';
 import { type RecordedRun, recordRun, type WorldBlock } from '../../host/testing/crash-world.ts';
 import { createChainStore } from './chain-store.ts';
 import { loadChain, mayHaveLost } from './load-chain.ts';
@@ -37,8 +37,8 @@ async function reorganised(): Promise<{ store: Store; before: string; fork: numb
     await store.write(batch, { sync: true });
     if (added.length === 0) continue;
     const last = added.at(-1)!;
-    if (added[0]!.height <= tip) return { store, before, fork: added[0]!.height - 1, after: toHex(last.id) };
-    before = toHex(last.id);
+    if (added[0]!.height <= tip) return { store, before, fork: added[0]!.height - 1, after: last.id.toHex() };
+    before = last.id.toHex();
     tip = last.height;
   }
   throw new Error('nothing was reorganised');
@@ -70,7 +70,7 @@ describe('a start', () => {
     const guards = async (member: number | null) =>
       (
         await loadChain(store, genesis(), { finality: finalityOf(life.options.rules.genesis), member })
-      ).ownBlocks.map(({ id }) => toHex(id));
+      ).ownBlocks.map(({ id }) => id.toHex());
     expect(await guards(0)).toContain(own.idHex);
     await store.write(del(authoredKey(own.parent!.id)), { sync: true });
     expect(await guards(null)).not.toContain(own.idHex);

@@ -14,7 +14,7 @@ import { type CommitRecord, decodeCommit } from '../../../platform/storage/commi
 import type { Store } from '../../../platform/storage/interface.ts';
 import { familyRange, parseKey, snapshotKey, tipKey } from '../../../platform/storage/layout.ts';
 import { recordDamagedError } from '../../../platform/storage/store-errors.ts';
-import { fromHex, toHex } from '../../../platform/util/bytes.ts';
+import { fromHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { changesAt } from './archive/records.ts';
 import { HEADER_WINDOW } from './archive/window.ts';
@@ -205,7 +205,7 @@ function linkAll(root: HeaderNode, headers: Records['headers']): Map<string, Hea
   const nodes = new Map([[root.idHex, root]]);
   const byHeight = [...headers.values()].sort((a, b) => a.header.body.height - b.header.body.height);
   for (const signed of byHeight) {
-    const parent = nodes.get(toHex(signed.header.body.parent));
+    const parent = nodes.get(signed.header.body.parent.toHex());
     if (parent === undefined) continue;
     const node = linkHeader(parent, signed);
     nodes.set(node.idHex, node);
@@ -218,7 +218,7 @@ function isLinked(
   commit: CommitRecord | null,
   nodes: ReadonlyMap<string, HeaderNode>,
 ): commit is CommitRecord {
-  return commit !== null && nodes.get(toHex(commit.tipId))?.height === commit.tipHeight;
+  return commit !== null && nodes.get(commit.tipId.toHex())?.height === commit.tipHeight;
 }
 
 async function readCommit(store: Store, damage: Damage[]): Promise<CommitRecord | null> {
@@ -264,7 +264,7 @@ function addStoredGuards(
   { member, keys = [] }: Pick<LoadOptions, 'member' | 'keys'>,
   { commit, changes }: { commit: CommitRecord | null; changes: SignedHeader[] },
 ): OwnBlock[] {
-  const guarded = new Set(guards.filter(({ id }) => id !== UNREADABLE).map(({ parent }) => toHex(parent)));
+  const guarded = new Set(guards.filter(({ id }) => id !== UNREADABLE).map(({ parent }) => parent.toHex()));
   const members = new Set([member]);
   for (const { header } of [...changes, ...records.headers.values()]) {
     const signal = decodeSignal(header.body);
@@ -274,7 +274,7 @@ function addStoredGuards(
   const own = [...guards];
   for (const [idHex, { header }] of records.headers) {
     const { author, height, parent, timestampMs } = header.body;
-    if (!members.has(author) || height <= (commit?.finalHeight ?? 0) || guarded.has(toHex(parent))) continue;
+    if (!members.has(author) || height <= (commit?.finalHeight ?? 0) || guarded.has(parent.toHex())) continue;
     own.push({ parent, id: fromHex(idHex)!, height, timestampMs });
   }
 
@@ -294,7 +294,7 @@ async function readSnapshots(store: Store, tip: HeaderNode): Promise<Map<number,
   for await (const entry of store.range(from, to)) {
     const parsed = parseKey(entry.key);
     if (parsed?.family !== 'snapshot' || 'damaged' in entry) continue;
-    if (ifReadable(() => ancestorAt(tip, parsed.height))?.idHex === toHex(parsed.id))
+    if (ifReadable(() => ancestorAt(tip, parsed.height))?.idHex === parsed.id.toHex())
       states.set(parsed.height, entry.value);
   }
 
@@ -341,7 +341,7 @@ function replayable(path: readonly HeaderNode[], records: Records): Block[] {
     const bytes = records.bodies.get(node.idHex);
     const block = bytes === undefined ? null : decode(Block, bytes);
     // An intact record may still hold the wrong block.
-    if (block === null || toHex(blockId(block.signedHeader.header)) !== node.idHex) break;
+    if (block === null || blockId(block.signedHeader.header).toHex() !== node.idHex) break;
     blocks.push(block);
   }
 
@@ -353,12 +353,12 @@ function replayable(path: readonly HeaderNode[], records: Records): Block[] {
  * the last has a known id.
  */
 function noteGap(reached: HeaderNode, records: Records, commit: CommitRecord): void {
-  let hash = toHex(commit.tipId);
+  let hash = commit.tipId.toHex();
   if (hash === reached.idHex) return;
 
   let last = commit.tipHeight;
   for (let header = records.headers.get(hash); header !== undefined; header = records.headers.get(hash)) {
-    hash = toHex(header.header.body.parent);
+    hash = header.header.body.parent.toHex();
     last = header.header.body.height - 1;
   }
 
@@ -375,7 +375,7 @@ function noteLostTip(records: Records, commit: CommitRecord | null, reached: Hea
   records.damage.push({
     what: 'tip',
     height: commit.tipHeight,
-    hash: toHex(commit.tipId),
+    hash: commit.tipId.toHex(),
     reason: `blocks above ${reached.height} must be refetched from peers`,
   });
 }

@@ -7,7 +7,7 @@ import type { HeaderBody } from '../../../chain/protocol/types.ts';
 import type { Store } from '../../../platform/storage/interface.ts';
 import { headerKey } from '../../../platform/storage/layout.ts';
 import { isDamage } from '../../../platform/storage/store-errors.ts';
-import { equalBytes, toHex } from '../../../platform/util/bytes.ts';
+import { equalBytes } from '../../../platform/util/bytes.ts';
 
 /**
  * Adds the timestamp and the start of its branch to each own block above `root`. A block whose header is lost gets
@@ -42,19 +42,19 @@ async function findBranchStart(
   { parent, id, height }: BlockLink,
   { tip, starts }: { tip: HeaderNode; starts: Map<string, BlockLink> },
 ): Promise<BlockLink> {
-  const passed = [toHex(id)];
+  const passed = [id.toHex()];
   let lowest: BlockLink = { parent, id, height };
 
-  while (!starts.has(toHex(lowest.parent))) {
+  while (!starts.has(lowest.parent.toHex())) {
     if (isOnBranch(tip, lowest.height - 1, lowest.parent)) break;
     const body = await readHeader(store, lowest.height - 1, lowest.parent);
     if (body === null) break;
 
     lowest = { parent: body.parent, id: lowest.parent, height: body.height };
-    passed.push(toHex(lowest.id));
+    passed.push(lowest.id.toHex());
   }
 
-  const start = starts.get(toHex(lowest.parent)) ?? lowest;
+  const start = starts.get(lowest.parent.toHex()) ?? lowest;
   for (const idHex of passed) starts.set(idHex, start);
   return start;
 }

@@ -1,7 +1,6 @@
 /** The blocks that are being written, for readers that ask for them meanwhile. */
 import type { PersistBatch } from '../../../chain/core/events.ts';
 import type { RetryControl } from '../../../platform/storage/retrying-store.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 
 type StoredBlock = PersistBatch['blocks'][number];
 
@@ -43,7 +42,7 @@ export function createPendingBlocks(store: Partial<RetryControl>): PendingBlocks
       }
     },
     async awaitWrite(id) {
-      const idHex = toHex(id);
+      const idHex = id.toHex();
       while (pending.has(idHex) && !store.waiting?.()) await awaitChange();
       return pending.get(idHex)?.stored;
     },

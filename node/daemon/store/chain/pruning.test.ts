@@ -4,7 +4,6 @@ import type { Store } from '../../../platform/storage/interface.ts';
 import { blockKey, FAMILIES, headerKey, parseKey, receiptsKey } from '../../../platform/storage/layout.ts';
 import { folderDamagedError } from '../../../platform/storage/store-errors.ts';
 import { createMemoryStore } from '../../../platform/storage/testing/memory-store.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { type RecordedRun, recordRun } from '../../host/testing/crash-world.ts';
 import { computePruneLimit } from './archive/window.ts';
 import { createPruning } from './pruning.ts';
@@ -30,7 +29,7 @@ describe('pruning', () => {
     const ids = await fill(store);
     const headers = await Promise.all(ids.map(({ height, id }) => store.get(headerKey(height, id))));
     const lost = ids.find(({ height }) => height === 5)!;
-    lose(records, toHex(headerKey(lost.height, lost.id)));
+    lose(records, headerKey(lost.height, lost.id).toHex());
 
     createPruning(store).prune(BASE);
     await expect.poll(() => store.get(blockKey(lost.height, lost.id))).toBeNull();
@@ -80,7 +79,7 @@ describe('pruning', () => {
     const pruning = createPruning(store);
     pruning.prune(599);
     await expect.poll(pruning.prunedHeight).toBe(599);
-    expect([...records.keys()]).toEqual([toHex(keys[599]!)]);
+    expect([...records.keys()]).toEqual([keys[599]!.toHex()]);
   });
 
   it('deletes no header while its block is stored', () => {

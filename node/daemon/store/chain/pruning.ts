@@ -15,7 +15,6 @@ import {
   receiptsKey,
 } from '../../../platform/storage/layout.ts';
 import { nullIfDamaged } from '../../../platform/storage/store-errors.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { indexEntries } from './index/block-index.ts';
 
@@ -141,13 +140,14 @@ async function entriesOf(store: Store, { height, id, bytes }: Removed): Promise<
 
 /** Headers whose own record was lost in a crash, and that only their blocks still hold. */
 async function recoverHeaders(store: Store, removed: readonly Removed[]): Promise<StoreOp[]> {
-  const [first, last] = [removed[0], removed.at(-1)];
+  const first = removed[0];
+  const last = removed.at(-1);
   if (first === undefined || last === undefined) return [];
 
   const stored = await listHeaderKeys(store, first.height, last.height);
   return removed.flatMap(({ height, id, bytes }): StoreOp[] => {
     const key = headerKey(height, id);
-    const block = stored.has(toHex(key)) || bytes === null ? null : decode(Block, bytes);
+    const block = stored.has(key.toHex()) || bytes === null ? null : decode(Block, bytes);
     return block === null ? [] : [{ type: 'put', key, value: encode(SignedHeader, block.signedHeader) }];
   });
 }
@@ -157,7 +157,7 @@ async function listHeaderKeys(store: Store, first: number, last: number): Promis
   const { from, to } = heightRange('header', first, last + 1);
   const keys = new Set<string>();
   try {
-    for await (const entry of store.range(from, to)) if (!('damaged' in entry)) keys.add(toHex(entry.key));
+    for await (const entry of store.range(from, to)) if (!('damaged' in entry)) keys.add(entry.key.toHex());
   } catch (error) {
     if (!(error instanceof WattmeshError) || error.code !== 'STORE_DAMAGED') throw error;
   }

@@ -7,7 +7,6 @@ import type { Store } from '../../../platform/storage/interface.ts';
 import { blockKey, receiptsKey } from '../../../platform/storage/layout.ts';
 import { storeError } from '../../../platform/storage/store-errors.ts';
 import { createMemoryStore } from '../../../platform/storage/testing/memory-store.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { callersOf, createFixture, type Fixture } from '../../api/testing/access.ts';
 import { type ChainStore, createChainStore } from './chain-store.ts';
 import { createRepair } from './repair.ts';
@@ -26,7 +25,7 @@ beforeAll(async () => {
 const nodeAt = (height: number) => core.chain.mainChainAt(height)!;
 
 function flip(key: Uint8Array): void {
-  const record = fixture.records.get(toHex(key))!;
+  const record = fixture.records.get(key.toHex())!;
   record[record.length - 1]! ^= 1;
 }
 

@@ -5,7 +5,6 @@ import { decode, decodeStoredHeader } from '../../../chain/protocol/codec.ts';
 import { Block, type SignedHeader } from '../../../chain/protocol/types.ts';
 import type { Store, StoreEntry } from '../../../platform/storage/interface.ts';
 import { familyRange, heightRange, type KeyRange, parseKey } from '../../../platform/storage/layout.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 
 /** A record that was found missing or damaged. */
@@ -37,7 +36,7 @@ export async function readHeaders(store: Store, above: number, upTo = MAX_HEIGHT
     const header = decodeStoredHeader(value, id);
     if (header === null) return 'decoding failed';
 
-    const idHex = toHex(id);
+    const idHex = id.toHex();
     records.headers.set(idHex, header);
     records.headersAlone.add(idHex);
     return null;
@@ -53,7 +52,7 @@ export async function readBodies(
 ): Promise<void> {
   const range = heightRange('block', above + 1, upTo + 1);
   await readAll(store, { what: 'block', range }, records.damage, (id, value) => {
-    const idHex = toHex(id);
+    const idHex = id.toHex();
     records.bodies.set(idHex, value);
 
     const block = records.headers.has(idHex) ? null : decode(Block, value);
@@ -99,7 +98,7 @@ async function readIds(
 ): Promise<Set<string>> {
   const ids = new Set<string>();
   await readAll(store, from, damage, (id) => {
-    ids.add(toHex(id));
+    ids.add(id.toHex());
     return null;
   });
 
@@ -135,7 +134,7 @@ function checkEntry(
 
   const reason = 'damaged' in entry ? 'checksum mismatch' : take(parsed.id, entry.value);
   if (reason === null) return null;
-  return { what, height: 'height' in parsed ? parsed.height : null, hash: toHex(parsed.id), reason };
+  return { what, height: 'height' in parsed ? parsed.height : null, hash: parsed.id.toHex(), reason };
 }
 
 /** Records lost in a corrupt log or table show only by their absence. `there` holds the ids of intact records. */

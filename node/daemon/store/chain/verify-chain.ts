@@ -10,7 +10,7 @@ import { encode } from '../../../chain/protocol/codec.ts';
 import { Receipts } from '../../../chain/protocol/receipts.ts';
 import { deserializeState } from '../../../chain/protocol/state-store.ts';
 import type { Block } from '../../../chain/protocol/types.ts';
-import { equalBytes, toHex } from '../../../platform/util/bytes.ts';
+import { equalBytes } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import type { ChainStore } from './chain-store.ts';
 import { findMilestone, type Milestone } from './milestones.ts';
@@ -61,7 +61,7 @@ export async function verifyChain(
   if (typeof beginning === 'string') {
     const { height, idHex: hash, signed } = chain.mainChainAt(chain.baseHeight())!;
     const failure = { height, hash, rule: 'SNAPSHOT_RECORD', message: beginning };
-    const stateRoot = toHex(signed.header.body.stateRoot);
+    const stateRoot = signed.header.body.stateRoot.toHex();
     return { ok: false, checked: 0, hash, stateRoot, firstFailure: failure };
   }
 
@@ -70,7 +70,7 @@ export async function verifyChain(
     ok: failure === null,
     checked: last.height,
     hash: last.idHex,
-    stateRoot: toHex(state.root()),
+    stateRoot: state.root().toHex(),
     firstFailure: failure,
   });
 

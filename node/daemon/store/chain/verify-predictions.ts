@@ -5,7 +5,7 @@ import { checkPredictions } from '../../../chain/market/prediction/verify.ts';
 import type { Prediction } from '../../../chain/protocol/receipts.ts';
 import { Receipts, type Receipts as ReceiptsValue } from '../../../chain/protocol/receipts.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
-import { equalBytes, toHex } from '../../../platform/util/bytes.ts';
+import { equalBytes } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import type { ChainStore } from './chain-store.ts';
 
@@ -92,7 +92,7 @@ export function checkBlock(
   const root = Receipts.hashTreeRoot(receipts);
   if (!equalBytes(root, receiptsRoot)) {
     const message = 'the stored receipts do not match the signed receiptsRoot';
-    const roots = { expected: toHex(receiptsRoot), found: toHex(root) };
+    const roots = { expected: receiptsRoot.toHex(), found: root.toHex() };
     failures.push({ ...at, check: 'receiptsRoot', ...NOWHERE, ...roots, message });
   }
 

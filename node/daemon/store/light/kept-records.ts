@@ -35,7 +35,8 @@ export async function* readBillingRecords<T>(
   fromStep: number,
   untilStep: number,
 ): AsyncGenerator<T> {
-  const [from, to] = [keptStepKey('billing', member, fromStep), keptStepKey('billing', member, untilStep)];
+  const from = keptStepKey('billing', member, fromStep);
+  const to = keptStepKey('billing', member, untilStep);
   for await (const entry of store.range(from, to)) {
     if ('damaged' in entry) throw recordDamagedError(entry.key);
     yield decodeRecord<T>(entry.value);
@@ -44,7 +45,8 @@ export async function* readBillingRecords<T>(
 
 /** The first step with a record; `untilStep` if no earlier one has any. */
 export async function findFirstKeptStep(store: Store, member: number, untilStep: number): Promise<number> {
-  const [from, to] = [keptStepKey('statement', member, 0), keptStepKey('statement', member, untilStep)];
+  const from = keptStepKey('statement', member, 0);
+  const to = keptStepKey('statement', member, untilStep);
   for await (const { key } of store.range(from, to, 1)) return Buffer.from(key).readUInt32BE(key.length - 4);
   return untilStep;
 }

@@ -11,7 +11,7 @@ import { type CommitRecord, decodeCommit, encodeCommit } from '../../../platform
 import type { Store, StoreOp } from '../../../platform/storage/interface.ts';
 import { headerKey, receiptsKey, tipKey } from '../../../platform/storage/layout.ts';
 import type { RetryControl } from '../../../platform/storage/retrying-store.ts';
-import { equalBytes, toHex } from '../../../platform/util/bytes.ts';
+import { equalBytes } from '../../../platform/util/bytes.ts';
 import { EMPTY_EXTENT } from '../chain/archive/records.ts';
 import type { ChainStore } from '../chain/chain-store.ts';
 import { deepForkOperations } from '../chain/deep-fork/records.ts';
@@ -32,7 +32,7 @@ export function createLightStore(
 ): ChainStore {
   let next = given.sequence + 1n;
   let prunedHeight = 0;
-  const loadFacts = async (id: Uint8Array) => given.recent(toHex(id)) ?? (await readFacts(store, id));
+  const loadFacts = async (id: Uint8Array) => given.recent(id.toHex()) ?? (await readFacts(store, id));
   const index = createBlockIndex(store);
   const pending = createPendingBlocks(store);
 
@@ -130,7 +130,7 @@ export async function loadHeaders(store: Store, { top, baseHeight } = EMPTY_EXTE
 
     const facts = height > baseHeight ? await readFacts(store, id) : undefined;
     const transactions = facts?.own.map(({ transaction }) => transaction) ?? [];
-    if (transactions.length > 0) own.push({ height, idHex: toHex(id), transactions });
+    if (transactions.length > 0) own.push({ height, idHex: id.toHex(), transactions });
     down.push(facts === null ? null : header);
     id = header.header.body.parent;
   }

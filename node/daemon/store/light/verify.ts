@@ -8,7 +8,6 @@ import { NO_ACCOUNT } from '../../../chain/core/light/scope.ts';
 import type { Core } from '../../../chain/core/node.ts';
 import { type Violation, violation } from '../../../chain/market/violation.ts';
 import { heightRange, parseKey } from '../../../platform/storage/layout.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import type { ChainStore } from '../chain/chain-store.ts';
 import { type ChainVerification, unreadableHeader } from '../chain/verify-chain.ts';
 import { readFacts, readHeader } from './store.ts';
@@ -30,7 +29,7 @@ export async function verifyHeaders(
     ok: refused === null,
     checked: last.height,
     hash: last.idHex,
-    stateRoot: toHex(last.signed.header.body.stateRoot),
+    stateRoot: last.signed.header.body.stateRoot.toHex(),
     firstFailure:
       refused === null
         ? null
@@ -74,7 +73,8 @@ export async function verifyHeaders(
  * A restart loads only the main chain, but the header of every former tip stays on disk.
  */
 async function provesFinalBlock(chain: Core['chain'], store: ChainStore): Promise<boolean> {
-  const [final, tip] = [chain.final(), chain.tip()];
+  const final = chain.final();
+  const tip = chain.tip();
   if (chain.finalHeight(tip) >= final.height) return true;
 
   // Writes are ordered, so all former tips are on disk once this one is.
@@ -83,7 +83,7 @@ async function provesFinalBlock(chain: Core['chain'], store: ChainStore): Promis
   const replaced = new Map<string, HeaderNode>();
   const findOnMain = (height: number, id: Uint8Array): HeaderNode | undefined => {
     const node = ancestorAt(tip, height);
-    return node?.idHex === toHex(id) ? node : undefined;
+    return node?.idHex === id.toHex() ? node : undefined;
   };
 
   const { from, to } = heightRange('header', final.height + 1);
@@ -95,7 +95,7 @@ async function provesFinalBlock(chain: Core['chain'], store: ChainStore): Promis
     if (signed === null) continue;
 
     const parentId = signed.header.body.parent;
-    const parent = replaced.get(toHex(parentId)) ?? findOnMain(stored.height - 1, parentId);
+    const parent = replaced.get(parentId.toHex()) ?? findOnMain(stored.height - 1, parentId);
     if (parent === undefined || checkHeader(chain.rules, parent, signed) !== null) continue;
 
     const node = linkHeader(parent, signed, stored.id);

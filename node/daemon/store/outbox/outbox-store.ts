@@ -13,7 +13,7 @@ import { Uint8, Uint32, Uint53 } from '../../../chain/protocol/ssz-basic.ts';
 import { Bytes32, Transaction } from '../../../chain/protocol/types.ts';
 import type { Store, StoreOp } from '../../../platform/storage/interface.ts';
 import { createWriteCounter, type WriteProgress } from '../../../platform/storage/write-progress.ts';
-import { concatBytes, fromHex, toHex } from '../../../platform/util/bytes.ts';
+import { concatBytes, fromHex } from '../../../platform/util/bytes.ts';
 import type { ErrorCode } from '../../../platform/util/error-codes/registry.ts';
 
 const MAX_CODE_BYTES = 64;
@@ -69,7 +69,7 @@ const EXTRAS: readonly Extra[] = [
       orphaned && encode(OrphanedBlock, { height: orphaned.height, id: fromHex(orphaned.idHex)! }),
     decode(bytes) {
       const block = decode(OrphanedBlock, bytes);
-      return block && { orphaned: { height: block.height, idHex: toHex(block.id) } };
+      return block && { orphaned: { height: block.height, idHex: block.id.toHex() } };
     },
   },
 ];
@@ -143,7 +143,7 @@ function decodeEntry(number: number, bytes: Uint8Array): OutboxEntry | null {
     status,
     isSettled: (record.flags & SETTLED) !== 0,
     hasClient: (record.flags & HAS_CLIENT) !== 0,
-    block: blockId.length === 0 ? null : { height: record.blockHeight, idHex: toHex(blockId) },
+    block: blockId.length === 0 ? null : { height: record.blockHeight, idHex: blockId.toHex() },
     refusal: refusalCode.length === 0 ? null : { code, message: decoder.decode(record.refusalMessage) },
   };
 }
@@ -174,7 +174,8 @@ async function loadEntries(store: Store, genesisRoot: Uint8Array) {
   const damaged: StoreOp[] = [];
   let nextNumber = 1;
 
-  const [from, to] = [buildKey(genesisRoot, 0), buildKey(genesisRoot, Number.MAX_SAFE_INTEGER)];
+  const from = buildKey(genesisRoot, 0);
+  const to = buildKey(genesisRoot, Number.MAX_SAFE_INTEGER);
   for await (const record of store.range(from, to)) {
     const { key } = record;
     const number = readNumber(key);

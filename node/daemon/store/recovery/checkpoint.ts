@@ -16,7 +16,7 @@ import { authoritiesOf } from '../../../chain/protocol/authorities.ts';
 import { blockId } from '../../../chain/protocol/codec.ts';
 import { type Signer, signingMessage, verifySignature } from '../../../chain/protocol/signing.ts';
 import { adviseWait } from '../../../platform/time/waiting.ts';
-import { equalBytes, fromHex, toHex } from '../../../platform/util/bytes.ts';
+import { equalBytes, fromHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import type { CheckpointFile } from '../../rpc/schema/authorities.ts';
 
@@ -31,7 +31,7 @@ export interface CheckpointReview {
   missing: number;
 }
 
-const hashOf = ({ signed }: ChangedSet): string => toHex(blockId(signed.header));
+const hashOf = ({ signed }: ChangedSet): string => blockId(signed.header).toHex();
 
 const messageOf = ({ rules }: Chain, { blockHash }: CheckpointFile): Uint8Array =>
   signingMessage('checkpoint', rules.genesisRoot, fromHex(blockHash)!);
@@ -162,7 +162,7 @@ export function signCheckpoint(
   if (pending.length > 0 && !confirmMinersLost) requireMinority(chain, pending.at(-1)!);
   return {
     ...file,
-    signatures: [...new Set([...file.signatures, toHex(signer.sign(messageOf(chain, file)))])],
+    signatures: [...new Set([...file.signatures, signer.sign(messageOf(chain, file)).toHex()])],
   };
 }
 

@@ -48,7 +48,8 @@ function scarcityShift(
   const expectedMicroEurPerKwh = options.expectedMicroEurPerKwh[options.neighbourhood]!;
   const { tariff } = options;
   const marginMicroEurPerKwh = riskMargin(tariff);
-  const [demandWh, supplyWh] = [totals[BID]!, totals[ASK]!];
+  const demandWh = totals[BID]!;
+  const supplyWh = totals[ASK]!;
   const given = {
     expectedMicroEurPerKwh,
     tariff,

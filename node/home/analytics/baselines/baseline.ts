@@ -161,7 +161,8 @@ export function tradeFeeMicroEurPerKwh(tariff: ZoneTariff, zoneA: number, zoneB:
 
 function tradesOf(step: BaselineStep, rowTrades: readonly RowTrade[]): BaselineTrade[] {
   return rowTrades.map(({ sellerRow, buyerRow, energyWh, priceMicroEurPerKwh }) => {
-    const [seller, buyer] = [step.members[sellerRow]!, step.members[buyerRow]!];
+    const seller = step.members[sellerRow]!;
+    const buyer = step.members[buyerRow]!;
     const fee = tradeFeeMicroEurPerKwh(step.tariff, seller.zone, buyer.zone);
     return {
       seller: seller.member,

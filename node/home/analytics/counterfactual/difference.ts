@@ -98,7 +98,8 @@ export function differenceOf(replays: Pair<ChainReplay>): PolicyDifference {
       ...pairOf((table) => table[key], tables),
     })),
     members: members.flatMap((member) => {
-      const [actual, simulated] = [tallies.actual.members.get(member), tallies.simulated.members.get(member)];
+      const actual = tallies.actual.members.get(member);
+      const simulated = tallies.simulated.members.get(member);
       return actual === undefined || simulated === undefined ? [] : [{ member, actual, simulated }];
     }),
     suspensions: pairOf((tally) => tally.suspensions, tallies),

@@ -15,7 +15,6 @@ import {
 import { upgradeFileBody } from '../../../chain/market/upgrade.ts';
 import { DEFAULT_SHARING } from '../../../chain/protocol/presets/seed-policy.ts';
 import type { Policy, TransactionBody } from '../../../chain/protocol/types.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { differenceOf } from './difference.ts';
 import { createChainReplay, type ReplayedBlock } from './replay.ts';
 
@@ -62,7 +61,7 @@ function record(extra: (step: number) => TransactionBody[] = () => []): void {
     const due = step < STEPS ? [...extra(step), ...stepBodies(step)] : [];
     take(clockMs, [...due, ...(step >= 2 && step < STEPS + 2 ? readings(step - 2) : [])]);
   }
-  root = toHex(market.state().root());
+  root = market.state().root().toHex();
 }
 
 function replay(policy: Policy | null, window: { fromStep?: number; toStep?: number } = {}) {
@@ -87,8 +86,8 @@ beforeAll(() => record());
 
 describe('a chain replayed', () => {
   it('under its own policy reproduces the chain', () => {
-    expect(toHex(replay(null).stateRoot())).toBe(root);
-    expect(toHex(replay(NONE).stateRoot())).toBe(root);
+    expect(replay(null).stateRoot().toHex()).toBe(root);
+    expect(replay(NONE).stateRoot().toHex()).toBe(root);
     expect(replay(NONE).refused().size).toBe(0);
     const same = compare(NONE);
     for (const { actual, simulated } of same.kpis) expect(simulated).toBe(actual);
@@ -150,7 +149,7 @@ describe('a policy change on the chain', () => {
 
   it('is replaced from the first step of the replay on', () => {
     record(ordered(3));
-    expect(toHex(replay(null).stateRoot())).toBe(root);
+    expect(replay(null).stateRoot().toHex()).toBe(root);
     expect(replay(null).policy().objective).toBe(1);
     expect(replay(NONE).policy().objective).toBe(0);
     const difference = compare(NONE);
@@ -193,7 +192,7 @@ it('applies sharing terms only to the upgraded steps of a chain', () => {
   const sharing = { ...DEFAULT_SHARING, networkMicroEurPerKwh: 2000 };
   const actual = replay(null);
   const simulated = replay({ ...NONE, tariff: { ...NONE.tariff, sharing } });
-  expect(toHex(actual.stateRoot())).toBe(root);
+  expect(actual.stateRoot().toHex()).toBe(root);
   expect(simulated.refused().size).toBe(0);
   const { steps } = simulated.tally();
   expect(steps.slice(0, 4)).toEqual(actual.tally().steps.slice(0, 4));

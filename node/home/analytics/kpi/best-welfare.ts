@@ -38,7 +38,8 @@ export function bestWelfareNanoEur(step: BaselineStep): bigint {
   const sellers = zones.filter(({ surplusWh }) => surplusWh > 0);
   const buyers = zones.filter(({ deficitWh }) => deficitWh > 0);
   for (let s = 0, b = 0; s < sellers.length && b < buyers.length;) {
-    const [seller, buyer] = [sellers[s]!, buyers[b]!];
+    const seller = sellers[s]!;
+    const buyer = buyers[b]!;
     const gain = marginMicroEurPerKwh - seller.fee - buyer.fee;
     if (gain <= 0) break;
 

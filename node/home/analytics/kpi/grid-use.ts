@@ -33,7 +33,8 @@ export function createGridUseTally(genesis: Genesis) {
 
   return {
     add({ lines, flows }: Pick<SettledStep, 'lines' | 'flows'>): void {
-      let [netWh, unplannedWh] = [0, 0];
+      let netWh = 0;
+      let unplannedWh = 0;
       for (const { member, importWh, exportWh } of lines) {
         const { standAlone, shortfallWh = 0 } = flows[member] ?? {};
         netWh += importWh - exportWh;

@@ -93,7 +93,8 @@ export function judgeInterval({ ci95Low, ci95High }: Summary, aim: number): Effe
 /** A measure's change on the scale of its threshold; null if either run lacks the measure. */
 export function computeChange(measure: Measure, { withPolicy, withoutPolicy }: Comparison): number | null {
   const { read, base } = SCALES[measure];
-  const [before, after] = [read(withoutPolicy), read(withPolicy)];
+  const before = read(withoutPolicy);
+  const after = read(withPolicy);
   if (before === null || after === null) return null;
 
   return after === before ? 0 : (after - before) / base(withoutPolicy);

@@ -22,7 +22,8 @@ const NORMAL_975 = 1.959963984540054;
 /** P(|T| <= t) for Student's t, in closed form: Abramowitz and Stegun (1964), 26.7.3 (odd) and 26.7.4 (even). */
 function centralProbability(t: number, degreesOfFreedom: number): number {
   const theta = Math.atan(t / Math.sqrt(degreesOfFreedom));
-  const [sin, cos] = [Math.sin(theta), Math.cos(theta)];
+  const sin = Math.sin(theta);
+  const cos = Math.cos(theta);
   const isOdd = degreesOfFreedom % 2 === 1;
   let term = isOdd ? cos : 1;
   let sum = degreesOfFreedom === 1 ? 0 : term;

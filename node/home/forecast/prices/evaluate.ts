@@ -126,7 +126,8 @@ export function evaluate(input: EvaluationInput): Evaluation | null {
   const names = [MODEL, ...Object.keys(NAIVE_MODELS[input.horizon])];
   const intervals = new Map(names.map((name) => [name, createIntervals()]));
   const scored = new Map<string, Scored[]>(names.map((name) => [name, []]));
-  let [seconds, days] = [0, 0];
+  let seconds = 0;
+  let days = 0;
 
   for (let row = Math.max(FIRST_FORECAST_ROW, fromRow - WARM_UP_DAYS); row <= toRow; row++) {
     if (table.periods[row]!.length === 0) continue;

@@ -91,14 +91,16 @@ function simpleHours(
   const past = (day: number, hour: number) => table.hourly[day * HOURS + hour]!;
   const hours = Array.from({ length: HOURS }, (_, hour) => hour);
   if (typical === null) {
-    const [yesterday, lastWeek] = [finished - 1, row - 7 >= 0 && row - 7 < finished ? row - 7 : finished - 1];
+    const yesterday = finished - 1;
+    const lastWeek = row - 7 >= 0 && row - 7 < finished ? row - 7 : finished - 1;
     return hours.map((hour) => (past(yesterday, hour) + past(lastWeek, hour)) / 2);
   }
 
   // The hours before the first observation are filled in, and say nothing about the level.
   const firstHour = knownHours(table.periods[0]!).findIndex((price) => price !== null);
 
-  let [difference, count] = [0, 0];
+  let difference = 0;
+  let count = 0;
   for (let day = Math.max(0, finished - LEVEL_DAYS); day < finished; day++) {
     for (const hour of day === 0 ? hours.slice(firstHour) : hours) {
       difference += past(day, hour) - typical(day, hour);

@@ -40,8 +40,10 @@ function dailyClearness(values: Float64Array, clear: Float64Array): DailyClearne
   const afternoon = new Float64Array(days);
 
   for (let d = 0; d < days; d++) {
-    let [energy, cloudless] = [0, 0];
-    let [late, lateCloudless] = [AFTERNOON_SHRINKAGE * 0.7, AFTERNOON_SHRINKAGE];
+    let energy = 0;
+    let cloudless = 0;
+    let late = AFTERNOON_SHRINKAGE * 0.7;
+    let lateCloudless = AFTERNOON_SHRINKAGE;
     for (let h = 0; h < DAY_HOURS; h++) {
       const i = d * DAY_HOURS + h;
       energy += values[i]!;
@@ -70,7 +72,8 @@ function weatherInputs({ cloudCover, clearness }: WeatherOutlook, hour: number):
   const cover = cloudCover[hour] ?? Number.NaN;
   const clear = clearness[hour] ?? Number.NaN;
   const hasWeather = Number.isNaN(cover) && Number.isNaN(clear) ? 0 : 1;
-  const [c, k] = [Number.isNaN(cover) ? 0 : cover, Number.isNaN(clear) ? 0 : Math.min(1.3, clear)];
+  const c = Number.isNaN(cover) ? 0 : cover;
+  const k = Number.isNaN(clear) ? 0 : Math.min(1.3, clear);
   return [hasWeather, c, c ** 3, k, k * k, c * k];
 }
 

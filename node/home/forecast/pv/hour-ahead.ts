@@ -36,7 +36,9 @@ interface Neighbourhood {
 }
 
 function around(all: readonly Clearnesses[], roof: number, hour: number): Neighbourhood {
-  let [others, othersBefore, mean] = [0, 0, 0];
+  let others = 0;
+  let othersBefore = 0;
+  let mean = 0;
   for (let other = 0; other < all.length; other++) {
     const one = all[other]!.hourly[hour - 1]!;
     mean += one / all.length;
@@ -104,11 +106,14 @@ function hourInputs(
     at(roof, index) {
       const hour = Math.max(3, index);
       const { hourly, hours, day, days } = all[roof]!;
-      const [a, b, c] = [hourly[hour - 1]!, hourly[hour - 2]!, hourly[hour - 3]!];
+      const a = hourly[hour - 1]!;
+      const b = hourly[hour - 2]!;
+      const c = hourly[hour - 3]!;
       const { others, othersBefore, spread } = around(all, roof, hour);
 
       const angle = seasonAngle(history.startMs + hour * HOUR_MS);
-      const [sin, cos] = [Math.sin(angle), Math.cos(angle)];
+      const sin = Math.sin(angle);
+      const cos = Math.cos(angle);
       const up = heights[roof]![hour]!;
       const sky = clear[roof]![hour]!;
       const before = Math.min(2, clear[roof]![hour - 1]! / (sky + 0.03));

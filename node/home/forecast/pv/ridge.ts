@@ -101,7 +101,8 @@ export function createHourlyRidge({ inputs: n, lambda, neighbours }: HourlyRidge
     const scaled = new Float64Array(n * n);
     for (let i = 0; i < n; i++) {
       for (let j = 0; j < n; j++) {
-        const [mi, mj] = [mean[i]!, mean[j]!];
+        const mi = mean[i]!;
+        const mj = mean[j]!;
         const centred = g[i * n + j]! - mi * g[j]! - mj * g[i]! + mi * mj * g[0]!;
         scaled[i * n + j] = centred / (deviation[i]! * deviation[j]!);
       }

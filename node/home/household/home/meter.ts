@@ -118,7 +118,8 @@ export type StatedPower = (utcMs: number) => { importW: number; exportW: number 
 
 /** The home consumes what it imports and generates what it exports, and its battery rests. */
 function stateSlot({ importW, exportW }: NonNullable<ReturnType<StatedPower>>): Slot {
-  const [load, pv] = [importW * SLOT_MS, exportW * SLOT_MS];
+  const load = importW * SLOT_MS;
+  const pv = exportW * SLOT_MS;
   return { load, pv, curtailed: 0, import: load, export: pv, taken: 0, loss: 0 };
 }
 

@@ -137,7 +137,8 @@ function findHeader(all: readonly Row[]): Heading {
     .map((header) => ({ header, columns: listColumns(header) }))
     .sort((a, b) => b.columns.length - a.columns.length);
 
-  const [best, found] = [candidates[0], candidates.find(({ columns }) => columns.some(isName))];
+  const best = candidates[0];
+  const found = candidates.find(({ columns }) => columns.some(isName));
   if (found !== undefined && !isHelpRow(found, best!)) return preferReleased(found, candidates);
 
   const line = best !== undefined && best.columns.length > 1 ? best.header.line : 0;

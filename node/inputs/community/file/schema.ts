@@ -52,7 +52,9 @@ function checkMembers(members: MemberSection[], context: z.RefinementCtx): void 
   const labels = labelMembers(members);
 
   for (const [index, member] of members.entries()) {
-    const [{ account, neighbourhood }, name, number] = [member, labels[index]!, readMemberNumber(member)];
+    const { account, neighbourhood } = member;
+    const name = labels[index]!;
+    const number = readMemberNumber(member);
     const key = nameKey(name);
     if (number !== undefined && numbers.has(number)) {
       report([index, 'number'], 'another member has this number', 'give a new member the next unused one');

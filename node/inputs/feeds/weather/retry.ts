@@ -66,7 +66,8 @@ function describeCause(error: unknown): string {
  * Retry-After date was read against that clock.
  */
 export function startBackOff({ nowMs }: RequestPorts, waitMs: number): () => boolean {
-  const [wallMs, monoMs] = [nowMs(), performance.now()];
+  const wallMs = nowMs();
+  const monoMs = performance.now();
   return () => performance.now() - monoMs >= waitMs || Math.abs(nowMs() - wallMs) >= waitMs;
 }
 

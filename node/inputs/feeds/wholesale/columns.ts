@@ -35,7 +35,8 @@ export function selectRows(
   const wanted = wantedZone(options);
   const namesColumn = wanted !== undefined && table.names.some((name) => isZone(name, wanted));
   const zone = zones.length === 0 ? undefined : chooseZone(zones, namesColumn ? undefined : wanted);
-  const [sequence, market] = [findColumn(table, SEQUENCE_COLUMN), findColumn(table, MARKET_COLUMN)];
+  const sequence = findColumn(table, SEQUENCE_COLUMN);
+  const market = findColumn(table, MARKET_COLUMN);
   const rows = narrow<Row>(
     zones.length > 1 ? table.rows.filter((row) => textAt(row, zoneColumn) === zone) : table.rows,
     (row) => !/[2-9]/.test(textAt(row, sequence)),

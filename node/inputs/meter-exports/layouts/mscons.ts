@@ -31,7 +31,9 @@ function splitSegments(source: string): Segment[] {
     throw new TableError(0, 'the UNA segment gives one separator two meanings', AGAIN);
 
   const segments: Segment[] = [];
-  let [elements, components, value]: [string[][], string[], string] = [[], [], ''];
+  let elements: string[][] = [];
+  let components: string[] = [];
+  let value = '';
   let count = 0;
 
   for (let i = hasAdvice ? 9 : 0; i < text.length; i++) {

@@ -63,7 +63,8 @@ function rowsOf({ line, nmi, suffix, unit, minutes, startMs, values, qualities }
 /** A day that is sent again replaces the earlier version. Throws TableError. */
 export function nem12Rows(grid: Grid): Grid {
   const days = new Map<string, Day>();
-  let [stream, day]: [Stream?, Day?] = [];
+  let stream: Stream | undefined;
+  let day: Day | undefined;
   for (const row of grid.rows) {
     const record = textAt(row, 0);
     if (record === '250')

@@ -27,7 +27,8 @@ function blockRows(block: unknown): Row[] {
   }) as [number, number];
   const minutes = UNIT_MINUTES.get(text(block, 'Resolution', 'Unit')) ?? Number.NaN;
   const stepMs = Number(text(block, 'Resolution', 'Resolution')) * minutes * MINUTE_MS;
-  const [meter, unitCode] = [text(block, point, 'VSENationalID'), text(block, 'Product', 'MeasureUnit')];
+  const meter = text(block, point, 'VSENationalID');
+  const unitCode = text(block, 'Product', 'MeasureUnit');
   const unit = UNITS.get(unitCode) ?? (unitCode || '?');
   return all(block, 'Observation').map((observation) => {
     const sequence = text(observation, 'Position', 'Sequence');

@@ -90,7 +90,8 @@ export function writeMergedSheet(
   const values = rows.map((row) => row.map((cell) => (isMark(cell) ? '' : cell)));
   const spans = rows.flatMap((row, top) =>
     row.map((cell, left) => {
-      let [height, width] = [1, 1];
+      let height = 1;
+      let width = 1;
       while (!isMark(cell) && rows[top + height]?.[left] === '^') height++;
       while (!isMark(cell) && row[left + width] === '<') width++;
       return { top, left, height, width, isCovered: isMark(cell) };

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { StoreOp } from '../../../platform/storage/interface.ts';
 import { describeStoreContract } from '../../../platform/storage/testing/store-contract.ts';
-import { fromHex, toHex } from '../../../platform/util/bytes.ts';
+import { fromHex } from '../../../platform/util/bytes.ts';
 import { createRng } from '../../../platform/util/rng.ts';
 import { type CrashMode, createSimDisk, type SimDisk } from './disk.ts';
 
@@ -58,7 +58,7 @@ describeStoreContract('simulated disk', async () => {
       await store.write([{ type: 'del', key: Uint8Array.of(254) }], { sync: true });
       await store.close();
       const image = new Map(disk.image());
-      image.set(toHex(key), change(image.get(toHex(key)) ?? fromHex('')!));
+      image.set(key.toHex(), change(image.get(key.toHex()) ?? fromHex('')!));
       disk.restore(image);
       store = disk.open();
       return store;

@@ -1,7 +1,7 @@
 /** Cheap signatures for simulations: real ed25519 with cached results, or a keyed hash instead. */
 import { digest } from '@chainsafe/as-sha256';
 import type { Signer, Verifier } from '../../../chain/protocol/signing.ts';
-import { concatBytes, equalBytes, toHex } from '../../../platform/util/bytes.ts';
+import { concatBytes, equalBytes } from '../../../platform/util/bytes.ts';
 import { createLru } from '../../../platform/util/lru.ts';
 
 const SECRET = new TextEncoder().encode('simulated signature');
@@ -52,7 +52,7 @@ interface MemoisedVerifier extends Verifier {
 export function memoisedVerifier(verifier: Verifier): MemoisedVerifier {
   const verdicts = createLru<string, boolean>(REMEMBERED);
   const keyOf = (publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): string =>
-    toHex(signature) + toHex(publicKey) + toHex(message);
+    signature.toHex() + publicKey.toHex() + message.toHex();
 
   return {
     verify(publicKey, message, signature) {

@@ -3,7 +3,6 @@ import { ancestorAt } from '../../../chain/consensus/header-chain.ts';
 import { totalBalanceNanoEur } from '../../../chain/market/ledger.ts';
 import { loadVerifier, signerFromSeed } from '../../../platform/crypto/ed25519.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { createSimCommunity } from './community.ts';
 import { GOOD_LINKS } from './network.ts';
 import { createSimulation, type Simulation } from './simulation.ts';
@@ -64,7 +63,7 @@ function checkAgreement({ simulation }: Harness): void {
   expect(new Set(at.map((node) => node.idHex)).size, `one chain at height ${low}`).toBe(1);
   for (const chain of chains) {
     const execution = chain.execution(chain.tip());
-    expect(toHex(execution.state.root())).toBe(toHex(chain.tip().signed.header.body.stateRoot));
+    expect(execution.state.root().toHex()).toBe(chain.tip().signed.header.body.stateRoot.toHex());
     expect(totalBalanceNanoEur(execution.state)).toBe(0n);
   }
   const bans = simulation.machines.flatMap((machine) => machine.bans);
@@ -101,7 +100,7 @@ describe('simulation', () => {
     const synced: string[] = [];
     for (const machine of simulation.machines) {
       machine.world.observer.onPersisted = ({ index }, { commit }) => {
-        synced[index] = toHex(commit.tipId);
+        synced[index] = commit.tipId.toHex();
       };
     }
     await simulation.run(60_000);

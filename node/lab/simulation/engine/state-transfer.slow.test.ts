@@ -5,7 +5,6 @@ import { SNAPSHOT_PART_BYTES, SnapshotAnswer, SnapshotRequest } from '../../../c
 import { verifyChain } from '../../../daemon/store/chain/verify-chain.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { blockKey, snapshotKey } from '../../../platform/storage/layout.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { createSimCommunity } from './community.ts';
 import { simulatedSigner, simulatedVerifier } from './keys.ts';
 import { GOOD_LINKS } from './network.ts';
@@ -89,7 +88,7 @@ async function join(
 /** Removes a record from the disk of a node that is down. */
 function remove({ disk }: Machine, key: Uint8Array): void {
   const image = new Map(disk.image());
-  expect(image.delete(toHex(key))).toBe(true);
+  expect(image.delete(key.toHex())).toBe(true);
   disk.restore(image);
 }
 

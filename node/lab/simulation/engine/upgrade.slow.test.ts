@@ -9,7 +9,6 @@ import { SILENT } from '../../../daemon/host/testing/node.ts';
 import { createRoster } from '../../../daemon/setup/admission/roster.ts';
 import { createLightServer } from '../../../daemon/store/light/light-server.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { createRng } from '../../../platform/util/rng.ts';
 import { createSimCommunity } from './community.ts';
 import { simulatedSigner, simulatedVerifier } from './keys.ts';
@@ -192,7 +191,7 @@ it('light and snapshot nodes of an upgraded chain follow a miner change and a re
 
   await simulation.restart(JOINER);
   await simulation.run(20_000);
-  expect(chain(JOINER).checkpoints.awaited()).toBe(toHex(checkpoint));
+  expect(chain(JOINER).checkpoints.awaited()).toBe(checkpoint.toHex());
   const statusOf = createRoster(chain(JOINER));
   expect(statusOf(newKeys)).toBe('unknown');
   chain(JOINER).checkpoints.accept(checkpoint);

@@ -26,7 +26,7 @@ import { NodeConfig, NodeKeys } from '../../../inputs/config/node-config.ts';
 import { createClearness } from '../../../inputs/feeds/clearness.ts';
 import { createClimate } from '../../../inputs/feeds/climate.ts';
 import { signerFromSeed } from '../../../platform/crypto/ed25519.ts';
-import { fromHex, toHex } from '../../../platform/util/bytes.ts';
+import { fromHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { listenerUrl } from '../../../platform/util/hosts.ts';
 import { HOUR_MS } from '../../../platform/util/time.ts';
@@ -155,7 +155,7 @@ function calendarOf({ timeMs, params }: Genesis): Pick<NodeHomes, 'anchor' | 'sp
 
 export const GENESIS_KEY_PREFIX = 'genesis:';
 
-const deriveKey = (genesis: Genesis): string => GENESIS_KEY_PREFIX + toHex(genesisRoot(genesis));
+const deriveKey = (genesis: Genesis): string => GENESIS_KEY_PREFIX + genesisRoot(genesis).toHex();
 
 /** The home of one node. Readings go to `url`, because its broker may listen on any free port. Throws USAGE. */
 export function nodeHome(dataDir: string, url: string): NodeHomes {

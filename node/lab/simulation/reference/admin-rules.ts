@@ -237,10 +237,8 @@ export function applyAppeal(progress: Progress, body: TransactionBody): Progress
 
 /** Checks the headers' fields only; the model does not verify work or signatures. */
 export function evidenceChecks(progress: Progress, body: TransactionBody): Check[] {
-  const [first, second] = [
-    payloadOf(body, 'evidence').first.header,
-    payloadOf(body, 'evidence').second.header,
-  ];
+  const first = payloadOf(body, 'evidence').first.header;
+  const second = payloadOf(body, 'evidence').second.header;
 
   const differ =
     !equalBytes(first.nonce, second.nonce) ||

@@ -10,7 +10,9 @@ import { isAcceptable } from './keys.ts';
 import { ACTIONS, type Progress, type ReferenceState, withAction, withExtension } from './state.ts';
 import type { Check } from './timing.ts';
 
-const [MINER, ORACLE, REGULATOR] = [0, 1, 2];
+const MINER = 0;
+const ORACLE = 1;
+const REGULATOR = 2;
 const MAX_THRESHOLD = 4;
 
 // Indexed by role.
@@ -42,7 +44,8 @@ export function authorityChecks(progress: Progress, body: TransactionBody): Chec
   const keys = keysOfRole(progress, role);
   const hasRole = (key: Uint8Array) => keys.some((held) => equalBytes(held, key));
 
-  const [removes, adds] = [isSet(oldKey), isSet(newKey)];
+  const removes = isSet(oldKey);
+  const adds = isSet(newKey);
   const countAfter = keys.length + (adds ? 1 : 0) - (removes ? 1 : 0);
   const addsMiner = role === MINER && adds;
   const remainingMiners = state.miners.filter(({ key }) => !equalBytes(key, oldKey));

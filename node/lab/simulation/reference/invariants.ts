@@ -204,7 +204,8 @@ function brokenLine(receipts: Receipts, line: SettlementLine): string[] {
 /** Checks each member's change in registers and substituted energy against the block's lines. */
 function brokenRegisters({ state, parent, receipts }: ReferenceResult): string[] {
   return [...parent.members.keys()].flatMap((member) => {
-    const [before, after] = [parent.accounts[member]!, state.accounts[member]!];
+    const before = parent.accounts[member]!;
+    const after = state.accounts[member]!;
     let netWh = before.importRegisterWh - before.exportRegisterWh;
     let substitutedWh = before.substitutedWh;
 

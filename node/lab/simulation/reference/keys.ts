@@ -1,5 +1,4 @@
 /** Which keys the reference model admits: docs/protocol.md, section 4. */
-import { toHex } from '../../../platform/util/bytes.ts';
 
 const PRIME = 2n ** 255n - 19n;
 
@@ -16,6 +15,6 @@ const SMALL_ORDER_HEX = [
 export function isAcceptable(key: Uint8Array): boolean {
   if (key.length !== 32) return false;
   const y = Uint8Array.from(key, (byte, i) => (i === 31 ? byte % 128 : byte));
-  const littleEndian = BigInt(`0x${toHex(Uint8Array.from(y).reverse())}`);
-  return littleEndian < PRIME && !SMALL_ORDER_HEX.includes(toHex(y));
+  const littleEndian = BigInt(`0x${Uint8Array.from(y).reverse().toHex()}`);
+  return littleEndian < PRIME && !SMALL_ORDER_HEX.includes(y.toHex());
 }

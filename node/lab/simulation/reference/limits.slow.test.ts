@@ -19,7 +19,6 @@ import {
   type TransactionBody,
   TransactionBody as TransactionBodyType,
 } from '../../../chain/protocol/types.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { registrantOf } from './joining-rules.ts';
 import { ReferenceViolation, referenceBlock, referenceGenesis, referenceInvariants } from './model.ts';
 import { duePhases } from './phases.ts';
@@ -114,8 +113,8 @@ function createPair(
       if (isViolation(executed)) throw new Error(`${executed.code}: ${executed.message}`);
       const result = referenceBlock(genesis, reference, { clockMs, height: 1, author: 0, transactions });
       expect(result.receipts).toEqual(executed.receipts);
-      expect(toHex(result.receiptsRoot)).toBe(toHex(executed.receiptsRoot));
-      expect(toHex(result.stateRoot)).toBe(toHex(executed.stateRoot));
+      expect(result.receiptsRoot.toHex()).toBe(executed.receiptsRoot.toHex());
+      expect(result.stateRoot.toHex()).toBe(executed.stateRoot.toHex());
       expect(referenceInvariants(genesis, result)).toEqual([]);
       [node, reference] = [executed.state, result.state];
       return executed.receipts;

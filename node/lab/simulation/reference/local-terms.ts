@@ -16,7 +16,8 @@ export const priceLimitOf = (tariff: Pick<Tariff, 'local'>): number =>
 
 export function areLocalTermsInRange(terms: LocalTerms): boolean {
   const { timeZone, offsets, holidays, untilDay } = terms.calendar;
-  const [scale, limit] = [scaleOf({ local: terms }), priceLimitOf({ local: terms })];
+  const scale = scaleOf({ local: terms });
+  const limit = priceLimitOf({ local: terms });
   return (
     scale > 0 &&
     scale <= 1000 &&

@@ -164,18 +164,21 @@ const tradeReduction: Rule = (rows, { fees }) => {
         return better === 0n ? a.rank - b.rank : Number(better);
       });
 
-  const [bids, asks] = [best(SIDE.bid), best(SIDE.ask)];
+  const bids = best(SIDE.bid);
+  const asks = best(SIDE.ask);
   const ends = [bids, asks].flatMap((side) =>
     side.map((_, i) => sumOf(side.slice(0, i + 1).map((row) => row.energyWh))),
   );
   const margins = ends.flatMap((wh) => {
-    const [bid, ask] = [holderOf(bids, wh), holderOf(asks, wh)];
+    const bid = holderOf(bids, wh);
+    const ask = holderOf(asks, wh);
     return bid >= 0 && ask >= 0 && atHub(bids[bid]!) >= atHub(asks[ask]!) ? [{ wh, bid, ask }] : [];
   });
   const margin = margins.find(({ wh }) => margins.every((other) => other.wh <= wh));
   if (margin === undefined) return withMeans([], fees.length);
 
-  const [droppedBid, droppedAsk] = [bids[margin.bid]!, asks[margin.ask]!];
+  const droppedBid = bids[margin.bid]!;
+  const droppedAsk = asks[margin.ask]!;
   const buyers = bids.slice(0, margin.bid).filter((row) => row.account !== droppedBid.account);
   const sellers = asks.slice(0, margin.ask).filter((row) => row.account !== droppedAsk.account);
 

@@ -9,7 +9,12 @@ import { type Progress, withAction, withExtension, withMember } from './state.ts
 import { type Check, connectionWh, meterLimitWh } from './timing.ts';
 import { firstUnopenedStep } from './upgrade-rules.ts';
 
-const [PV, BATTERY, LEAVE, CONNECTION, CREDIT, METER_KEY] = [1, 2, 4, 8, 16, 32];
+const PV = 1;
+const BATTERY = 2;
+const LEAVE = 4;
+const CONNECTION = 8;
+const CREDIT = 16;
+const METER_KEY = 32;
 const NEVER = 2 ** 32 - 1;
 
 export function amendmentChecks({ state, genesis }: Progress, body: TransactionBody): Check[] {

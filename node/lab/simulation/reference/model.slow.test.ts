@@ -36,7 +36,7 @@ import {
 } from '../../../chain/protocol/types.ts';
 import { toChainTariff } from '../../../inputs/tariffs/convert.ts';
 import { installHasher } from '../../../platform/crypto/hasher.ts';
-import { equalBytes, toHex } from '../../../platform/util/bytes.ts';
+import { equalBytes } from '../../../platform/util/bytes.ts';
 import { createRng, type Rng } from '../../../platform/util/rng.ts';
 import { checkBills, checkResale, longOutages, NO_BILLS } from './billing.ts';
 import {
@@ -145,12 +145,12 @@ function compareBlock(block: Block, candidates: readonly Transaction[], rng: Rng
   const { transactions, execution, refused } = built;
   const result = referenceBlock(rules.genesis, block.reference, { ...block, transactions });
   expect(result.receipts).toEqual(execution.receipts);
-  expect(toHex(result.receiptsRoot)).toBe(toHex(execution.receiptsRoot));
+  expect(result.receiptsRoot.toHex()).toBe(execution.receiptsRoot.toHex());
   if (!equalBytes(result.stateRoot, execution.stateRoot)) {
     // Shows which field differs.
     expect(stateValue(result.state)).toEqual(State.deserialize(execution.state.serialize()));
   }
-  expect(toHex(result.stateRoot)).toBe(toHex(execution.stateRoot));
+  expect(result.stateRoot.toHex()).toBe(execution.stateRoot.toHex());
   expect(referenceInvariants(rules.genesis, result)).toEqual([]);
   const progress = refused.length > 0 ? progressOf(block, transactions) : [];
   for (const { transaction, violation } of refused) {
@@ -198,8 +198,8 @@ function compareChain(seed: number, first: Version, last = first, hasMembership 
     const after = compareBlock(block, traffic({ clockMs, height, state: reference }), rng);
     if (before !== null) {
       expect(reference).toEqual(before);
-      expect(toHex(State.hashTreeRoot(stateValue(after.reference)))).toBe(toHex(after.node.root()));
-      expect(toHex(State.serialize(stateValue(after.reference)))).toBe(toHex(after.node.serialize()));
+      expect(State.hashTreeRoot(stateValue(after.reference)).toHex()).toBe(after.node.root().toHex());
+      expect(State.serialize(stateValue(after.reference)).toHex()).toBe(after.node.serialize().toHex());
     }
     const billed = checkBills(bills, after.transactions, after.receipts);
     expect([...billed.broken, ...checkResale(reference, after.receipts)]).toEqual([]);
@@ -292,7 +292,7 @@ describe('the reference model and the node', () => {
       const older = seed > 35 ? withMembership(rng, genesis, market) : market;
       const traffic = seed === 39 ? withVersion7(rng, genesis, older, 0) : older;
       const timestamps = [genesis.timeMs];
-      expect(toHex(referenceStateRoot(reference))).toBe(toHex(parent.signed.header.body.stateRoot));
+      expect(referenceStateRoot(reference).toHex()).toBe(parent.signed.header.body.stateRoot.toHex());
       let last: SignedHeader | null = null;
       for (let height = 1; height <= 40; height++) {
         const author = height % 10;
@@ -307,8 +307,8 @@ describe('the reference model and the node', () => {
         const { timestampMs, stateRoot, receiptsRoot } = signedHeader.header.body;
         expect(nodeExecutes(rules, state, mined.block, clockMs)).toBeNull();
         const result = referenceBlock(genesis, reference, { clockMs, height, author, transactions });
-        expect(toHex(result.stateRoot)).toBe(toHex(stateRoot));
-        expect(toHex(result.receiptsRoot)).toBe(toHex(receiptsRoot));
+        expect(result.stateRoot.toHex()).toBe(stateRoot.toHex());
+        expect(result.receiptsRoot.toHex()).toBe(receiptsRoot.toHex());
         timestamps.push(timestampMs);
         [parent, state, reference, last] = [mined.node, mined.execution.state, result.state, signedHeader];
         for (const { body } of transactions) note(`mined ${kindOf(body)}`);

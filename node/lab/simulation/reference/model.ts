@@ -83,7 +83,8 @@ export function referenceClockMs(timestamps: readonly number[]): number {
 
 function ascends(before: TransactionBody, after: TransactionBody): boolean {
   const key = (body: TransactionBody) => [body.payload.selector, body.step, body.account, body.sequence];
-  const [a, b] = [key(before), key(after)];
+  const a = key(before);
+  const b = key(after);
   const different = a.findIndex((part, i) => part !== b[i]);
   return different >= 0 && a[different]! < b[different]!;
 }

@@ -64,7 +64,8 @@ function payPool(sheet: Sheet, line: Line): void {
   let saving = cost(line.importWh - line.exportWh) - cost(gridBoughtWh - gridSoldWh) - pooled - charged;
   for (const agreement of sheet.cleared.agreements) {
     const energyWh = BigInt(agreement.energyWh);
-    const [earned, paid] = [BigInt(agreement.sellerMicroEurPerKwh), BigInt(agreement.buyerMicroEurPerKwh)];
+    const earned = BigInt(agreement.sellerMicroEurPerKwh);
+    const paid = BigInt(agreement.buyerMicroEurPerKwh);
     if (agreement.seller === member)
       saving += energyWh * (sheet.isVersion7 ? greatest(earned, pool) : earned);
     if (agreement.buyer === member) saving -= energyWh * (sheet.isVersion7 ? least(paid, pool) : paid);
@@ -86,8 +87,10 @@ function payRelief(sheet: Sheet): void {
     const { seller, buyer, energyWh, exportedWh, importedWh } = deliveryOf(sheet.lines, agreement);
     if (!isExact(seller) || !isExact(buyer)) continue;
 
-    const [needWh, spareWh] = [seller.gridBoughtWh, buyer.gridSoldWh];
-    const [sold, bought] = [BigInt(agreement.sellerMicroEurPerKwh), BigInt(agreement.buyerMicroEurPerKwh)];
+    const needWh = seller.gridBoughtWh;
+    const spareWh = buyer.gridSoldWh;
+    const sold = BigInt(agreement.sellerMicroEurPerKwh);
+    const bought = BigInt(agreement.buyerMicroEurPerKwh);
 
     if (needWh > 0n && (!isVersion7 || sold <= prices.pool)) {
       const paid = seller.nettedBoughtWh * prices.pool + (needWh - seller.nettedBoughtWh) * prices.buy;

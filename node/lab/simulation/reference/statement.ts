@@ -114,11 +114,9 @@ function splitValue(
   { energyWh, priceMicroEurPerKwh, penaltyNanoEur }: Trade,
   sign: bigint,
 ): ReferenceParts {
-  const [signedWh, price, vatBps] = [
-    sign * BigInt(energyWh),
-    BigInt(priceMicroEurPerKwh),
-    BigInt(charges.vatBps),
-  ];
+  const signedWh = sign * BigInt(energyWh);
+  const price = BigInt(priceMicroEurPerKwh);
+  const vatBps = BigInt(charges.vatBps);
   const netNanoEur = signedWh * quotientDown(price * ONE_BPS, ONE_BPS + vatBps);
   const networkNanoEur = signedWh * BigInt(charges.networkMicroEurPerKwh);
   const leviesNanoEur = signedWh * BigInt(charges.leviesMicroEurPerKwh);

@@ -12,7 +12,6 @@ import {
   Status,
   TransactionBatch,
 } from '../../../chain/protocol/wire.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { type Adversary, later, type Machine, wallMs } from '../engine/world.ts';
 import type { AdversaryKind } from './plan.ts';
 
@@ -94,7 +93,7 @@ const wholeBytes = (block: Block): Uint8Array => encode(BlockAnnouncement, annou
 /** The node's own block that is about to be announced. */
 function blockOf(machine: Machine, bytes: Uint8Array): Block {
   const { header } = decode(BlockAnnouncement, bytes)!.signedHeader;
-  return machine.core!.chain.block(toHex(blockId(header)))!;
+  return machine.core!.chain.block(blockId(header).toHex())!;
 }
 
 function nextId(machine: Machine, topic: string): string {
@@ -104,7 +103,7 @@ function nextId(machine: Machine, topic: string): string {
 /** Valid blocks with invalid signatures: a block's id does not cover its signature. */
 const resigned: NonNullable<Behaviour['answer']> = ({ core }, { protocol, bytes }) => {
   if (protocol !== 'blocks') return undefined;
-  const blocks = decode(BlocksRequest, bytes)!.map((id) => core!.chain.block(toHex(id)));
+  const blocks = decode(BlocksRequest, bytes)!.map((id) => core!.chain.block(id.toHex()));
   const forged = blocks.flatMap((block) => {
     if (block === undefined) return [];
     const { header } = block.signedHeader;

@@ -2,7 +2,6 @@
 import { finalityOf } from '../../../chain/consensus/finality.ts';
 import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
 import type { Chain } from '../../../chain/core/chain.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { isAgainst, WINDOW } from './finality-checker.ts';
 
 export interface History {
@@ -30,7 +29,8 @@ function listBranches(chain: Chain, parent: HeaderNode, { published, parents }: 
   for (const own of published) {
     if (own.height < lowest) continue;
     const passed: string[] = [];
-    let [idHex, height] = [toHex(own.id), own.height];
+    let idHex = own.id.toHex();
+    let height = own.height;
     while (height >= floor && !forks.has(idHex) && chain.mainChainAt(height)?.idHex !== idHex) {
       passed.push(idHex);
       [idHex, height] = [parents.get(idHex)!, height - 1];

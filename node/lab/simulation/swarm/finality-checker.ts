@@ -1,6 +1,5 @@
 /** Recomputes justified and settled heights from the specification (docs/protocol.md, section 7), once per block. */
 
-import { toHex } from '../../../platform/util/bytes.ts';
 import type { Standing } from './checker-types.ts';
 
 export const WINDOW = 720;
@@ -20,7 +19,7 @@ const tagOf = ({ conflicts }: Pick<Link, 'conflicts'>): string =>
 
 /** The block id that a recovery header names (docs/protocol/authorities.md). */
 export const checkpointOf = (block: Pick<Link, 'conflicts'>): string | null =>
-  tagOf(block) === 'wattmesh/recover' ? toHex(block.conflicts.subarray(16, 48)) : null;
+  tagOf(block) === 'wattmesh/recover' ? block.conflicts.subarray(16, 48).toHex() : null;
 
 /** Whether the block's author signed against the block at `height`, or cannot vote for it. */
 export function isAgainst(block: { height: number; conflicts: Uint8Array }, height: number): boolean {

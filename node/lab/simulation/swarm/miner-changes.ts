@@ -7,7 +7,6 @@ import { AUTHORITY_ROLES, type AuthorityChange } from '../../../chain/protocol/a
 import { blockId, createBody } from '../../../chain/protocol/codec.ts';
 import { STATUS } from '../../../chain/protocol/membership.ts';
 import type { Transaction } from '../../../chain/protocol/types.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import type { SimCommunity } from '../engine/community.ts';
 import type { Simulation } from '../engine/simulation.ts';
 import type { Machine, Observer } from '../engine/world.ts';
@@ -65,10 +64,11 @@ function chooseCheckpoint(cast: RunContext, { core, world }: Machine): Checkpoin
   const { chain } = core!;
   const last = pendingSets(chain.minerSchedule(chain.tip())).at(-1);
   if (last === undefined || dueChange(cast, core!, signedMs) !== null) return null;
-  const [id, height] = [blockId(last.signed.header), heightOf(last)];
+  const id = blockId(last.signed.header);
+  const height = heightOf(last);
   const isShared = cast.plan.core.every((node) => {
     const other = world.machines[node]!.core?.chain;
-    return other?.mainChainAt(height)?.idHex === toHex(id);
+    return other?.mainChainAt(height)?.idHex === id.toHex();
   });
   return isShared ? { id, height, signedMs } : null;
 }

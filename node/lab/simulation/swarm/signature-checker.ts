@@ -6,7 +6,6 @@ import { blockId } from '../../../chain/protocol/codec.ts';
 import { headerMessage } from '../../../chain/protocol/signing.ts';
 import type { Header } from '../../../chain/protocol/types.ts';
 import { authoredKey, blockKey, headerKey } from '../../../platform/storage/layout.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import type { Machine } from '../engine/world.ts';
 import type { Checkers } from './checker-types.ts';
 
@@ -73,7 +72,7 @@ function describe({ boots, options, world }: Machine, header: Header): Found {
   return {
     boots,
     height,
-    idHex: toHex(id),
+    idHex: id.toHex(),
     traces: [id, ...[signer, nextSigner].flatMap((key) => (key ? [key.sign(message)] : []))],
     guardKeys: [authoredKey(parent), blockKey(height, id), headerKey(height, id)],
   };

@@ -48,7 +48,9 @@ const REPEAT_ONE_IN = 100n;
 
 export async function runSwarm(options: SwarmOptions): Promise<SwarmReport> {
   const results: RunResult[] = [];
-  const [planned, faults, coverage] = [noFaults(), noFaults(), noCoverage()];
+  const planned = noFaults();
+  const faults = noFaults();
+  const coverage = noCoverage();
   const startMs = options.cpuMs();
 
   for (let seed = options.from; seed <= options.to; seed++) {

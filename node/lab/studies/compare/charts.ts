@@ -45,7 +45,8 @@ function drawSpread(document: CompareDocument): ReportChart {
   const title = 'Distribution of member savings';
   const rows = document.schemes.map((scheme): IntervalRow => {
     const at = (percent: string) => quantile(scheme, `savingP${percent}NanoEur`);
-    const [low, high] = [at('25'), at('75')];
+    const low = at('25');
+    const high = at('75');
     const inner = low === null || high === null ? {} : { inner: { low, high } };
     return { name: labelScheme(scheme), low: at('05'), middle: at('50'), high: at('95'), ...inner };
   });

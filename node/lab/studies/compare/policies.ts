@@ -51,7 +51,8 @@ export function pairValues(
   read: (result: SchemeResult) => number | null,
 ): { a: number; b: number }[] {
   return after.flatMap((result, seed) => {
-    const [a, b] = [before[seed] ? read(before[seed]) : null, read(result)];
+    const a = before[seed] ? read(before[seed]) : null;
+    const b = read(result);
     return a === null || b === null ? [] : [{ a, b }];
   });
 }
@@ -71,8 +72,10 @@ export function pairPolicies(
   const findResults = (name: string) => schemes.find(({ scheme }) => scheme.name === name)!.results;
 
   const pair = (rule: string, policy: string): PolicyDifference => {
-    const [scheme, against] = [nameScheme(rule, policy), nameScheme(rule, base)];
-    const [before, after] = [findResults(against), findResults(scheme)];
+    const scheme = nameScheme(rule, policy);
+    const against = nameScheme(rule, base);
+    const before = findResults(against);
+    const after = findResults(scheme);
     const { measure } = after[0]!.regulation!;
     const rows = [...new Set([measure, ...SIDE_EFFECTS])].map((figure) => pairFigure(figure, before, after));
 

@@ -7,7 +7,9 @@ import { shareText } from '../../../platform/util/text.ts';
 import type { DrawnBus, DrawnPeriod, FeederDrawing } from './drawing-data.ts';
 import { rateVoltage, VOLTAGE_BAND_PU } from './limits.ts';
 
-const [BLUE, ORANGE, GREEN] = [colourAt(0), colourAt(1), colourAt(2)];
+const BLUE = colourAt(0);
+const ORANGE = colourAt(1);
+const GREEN = colourAt(2);
 
 /** By the used share of a limit. */
 const GROUPS = [

@@ -92,7 +92,8 @@ function addStep(evaluation: Evaluation, { step, lines, flows }: SettledStep): v
   // Later accounts are miners without a home.
   const homes = lines.filter(({ member }) => member < count);
 
-  const [meteredW, unplannedW] = [new Float64Array(count), new Float64Array(count)];
+  const meteredW = new Float64Array(count);
+  const unplannedW = new Float64Array(count);
   for (const { member, importWh, exportWh } of homes) {
     meteredW[member] = (importWh - exportWh) / hours;
     unplannedW[member] = (flows[member]?.standAlone?.uncontrolledWh ?? Number.NaN) / hours;

@@ -206,7 +206,11 @@ export function createPowerFlow(feeder: Feeder, connectionBuses: readonly number
 
   function measure(): FlowFigures {
     const { volts, currents } = whole;
-    let [lossW, lowest, highest, line, transformer] = [0, Number.POSITIVE_INFINITY, 0, 0, 0];
+    let lossW = 0;
+    let lowest = Number.POSITIVE_INFINITY;
+    let highest = 0;
+    let line = 0;
+    let transformer = 0;
 
     for (let node = 0; node < nodes.length; node++) {
       const { bus, resistance, isTransformer, voltageFactor, loadingFactor } = nodes[node]!;

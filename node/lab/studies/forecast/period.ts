@@ -27,8 +27,10 @@ interface FileSpan {
 export function findPeriod({ from, to }: Dates, { path, startDay, days, needed, isUtc }: FileSpan): Period {
   const dayOf = (date: string) => localDayStartUtcMs(date, 'UTC') / DAY_MS - startDay;
   const dateOf = (day: number) => new Date((startDay + day) * DAY_MS).toISOString().slice(0, 10);
-  const [firstDay, lastDay] = [dayOf(from), dayOf(to)];
-  const [first, last] = [dateOf(0), dateOf(days - 1)];
+  const firstDay = dayOf(from);
+  const lastDay = dayOf(to);
+  const first = dateOf(0);
+  const last = dateOf(days - 1);
 
   if (firstDay > lastDay || firstDay < 0 || lastDay >= days) {
     throw new WattmeshError({

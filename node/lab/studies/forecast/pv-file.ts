@@ -101,7 +101,8 @@ function pvFileOf(table: Table): PvFile {
   warnOfUnread(table);
 
   const stamps = readStamps(table, columns);
-  const [first, last] = [stamps[0]!, stamps.at(-1)!];
+  const first = stamps[0]!;
+  const last = stamps.at(-1)!;
   const startMs = Math.floor(first.utcMs / DAY_MS) * DAY_MS;
   const days = Math.floor((last.utcMs - startMs) / DAY_MS) + 1;
   if (days > MAX_DAYS)

@@ -117,7 +117,8 @@ function weatherOf(
   if (path === undefined) return undefined;
 
   const outlook = outlookOf(readWeatherFile(path), history, placeOf(names[0]!, options));
-  const [first, end] = [firstDay * DAY_HOURS, (lastDay + 1) * DAY_HOURS];
+  const first = firstDay * DAY_HOURS;
+  const end = (lastDay + 1) * DAY_HOURS;
   const hasValues = (values: Float64Array) =>
     values.subarray(first, end).some((value) => !Number.isNaN(value));
   if (hasValues(outlook.cloudCover) || hasValues(outlook.clearness)) return outlook;
@@ -201,7 +202,8 @@ export function evaluatePv(options: EvaluatePvOptions): PvEvaluation {
   });
 
   const nowMs = options.nowMs ?? (() => performance.now());
-  let [began, spentMs] = [0, 0];
+  let began = 0;
+  let spentMs = 0;
   const backtest: Backtest = backtestPv({
     history,
     sites: names.map((name) => placeOf(name, options)),

@@ -50,7 +50,8 @@ export function createSavingsTracker(members: number): SavingsTracker {
         }
 
         const value = valueNanoEur(energyWh, trade.priceMicroEurPerKwh);
-        const [buyer, seller] = [parts[trade.buyer]!, parts[trade.seller]!];
+        const buyer = parts[trade.buyer]!;
+        const seller = parts[trade.seller]!;
         buyer.marketGainNanoEur += valueNanoEur(energyWh, buy) - value - trade.feeNanoEur - surcharge;
         seller.marketGainNanoEur += value - valueNanoEur(energyWh, sell);
         buyer.bonusNanoEur += trade.buyerBonusNanoEur;

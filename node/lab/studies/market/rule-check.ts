@@ -92,7 +92,8 @@ function pricesOf(book: Book, terms: AuctionTerms, fill: Fill): BrokenInvariant 
     };
   }
 
-  const [from, to] = [book.zone[sellerIndex]!, book.zone[buyerIndex]!];
+  const from = book.zone[sellerIndex]!;
+  const to = book.zone[buyerIndex]!;
   const fees = terms.tariff.feeMicroEurPerKwh;
   const fee = from === to ? 0 : fees[from]! + fees[to]!;
   if (fill.networkFeeMicroEurPerKwh !== fee) {

@@ -9,7 +9,6 @@ import {
   measureConsensus,
   SETTLING_BLOCKS,
 } from '../../../outputs/reports/chain/consensus.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { createRng, deriveSeed } from '../../../platform/util/rng.ts';
 import { sum } from '../../../platform/util/sums.ts';
 import { createSimCommunity } from '../../simulation/engine/community.ts';
@@ -76,13 +75,13 @@ function createObserver(
   return {
     onFound({ index, world }, header) {
       const { height, parent } = header.body;
-      const hash = toHex(blockId(header));
+      const hash = blockId(header).toHex();
       const block = {
         height,
         hash,
         minedMs: world.scheduler.nowMs(),
         author: index,
-        parentHash: toHex(parent),
+        parentHash: parent.toHex(),
       };
       miners[index]!.mined.push(block);
       recording.found.push(block);

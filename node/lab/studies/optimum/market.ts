@@ -30,7 +30,8 @@ export function marketCost({ flows, charges }: MarketStep): number {
     .sort((a, b) => b.price - a.price);
 
   while (bids.length > 0 && asks.length > 0) {
-    const [bid, ask] = [bids.at(-1)!, asks.at(-1)!];
+    const bid = bids.at(-1)!;
+    const ask = asks.at(-1)!;
     const margin = bid.price - ask.price - charges;
     if (margin <= 0) break;
 
@@ -91,7 +92,8 @@ export function addMarket(
       return null;
     }
 
-    const [received, supplied] = [model.atMost(imports), model.atMost(exports)];
+    const received = model.atMost(imports);
+    const supplied = model.atMost(exports);
     model.column(charges - buy, Infinity, [pool, 1, received, 1]);
     model.column(sell, Infinity, [pool, -1, supplied, 1]);
     return {

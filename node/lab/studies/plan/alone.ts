@@ -31,7 +31,8 @@ export function uncontrolled(
   const { battery = NO_BATTERY, flexible = [], exportLimitW, connectionLimitW } = model;
   const durationMs = calendar.params.stepNominalMs;
   const equipment = { battery, exportLimitW, connectionLimitW, durationMs };
-  const [fromMs, untilMs] = [calendarMs(calendar, 0), calendarMs(calendar, steps)];
+  const fromMs = calendarMs(calendar, 0);
+  const untilMs = calendarMs(calendar, steps);
   const period = { offsetMs: offsetsOf(supplier), fromMs, untilMs };
 
   const bill = createSupplierBill({ ...supplier.terms, pricesAt: (step) => supplier.prices[step]! });

@@ -85,7 +85,8 @@ export function settleNetted(
   const suppliers = new Set([common, ...members.map(({ supplier }) => supplier)]);
 
   for (const group of stepsByPrices(steps, [...suppliers])) {
-    const [tariff, prices] = [common.terms.tariffAt(group[0]!), common.prices[group[0]!]!];
+    const tariff = common.terms.tariffAt(group[0]!);
+    const prices = common.prices[group[0]!]!;
     settlement.add({ day: 0, tariff, prices, readings: readingsOver(group, common, members) });
   }
 

@@ -78,7 +78,8 @@ export function parseSweep(text: string): SweepRequest {
   };
 
   const termsOf = (asset: keyof typeof isSwept, usualYears: number) => {
-    const [cost, years] = [readTerm(asset, `${asset}Cost`), readTerm(asset, `${asset}Years`)];
+    const cost = readTerm(asset, `${asset}Cost`);
+    const years = readTerm(asset, `${asset}Years`);
     if (years !== null && !hasCosts)
       throw invalid(`${asset}Years has no effect without costs`, `add ${asset}Cost`);
     if (hasCosts && isSwept[asset] && cost === null)
@@ -86,7 +87,8 @@ export function parseSweep(text: string): SweepRequest {
     if (years === 0) throw invalid(`${asset}Years is 0`, 'give the lifetime in years');
     return { cost, years: years ?? usualYears, upkeep: readTerm(asset, `${asset}Upkeep`) ?? 0 };
   };
-  const [pv, battery] = [termsOf('pv', 25), termsOf('battery', 15)];
+  const pv = termsOf('pv', 25);
+  const battery = termsOf('battery', 15);
 
   const kwhPerKwp = readTerm('pv', 'kwhPerKwp');
   if (kwhPerKwp !== null && !MemberSection.shape.pv.safeParse({ kwp: 1, kwhPerKwp }).success) {

@@ -23,7 +23,9 @@ const decimals = (digits: number) => {
   });
   return (value: number): string => format.format(roundTo(value, digits));
 };
-const [whole, tenths, money] = [decimals(0), decimals(1), decimals(2)];
+const whole = decimals(0);
+const tenths = decimals(1);
+const money = decimals(2);
 const percent = (share: number): string => `${tenths(100 * share)}\u00a0%`;
 const years = (value: number | null): string =>
   value === null ? 'never' : value === 0 ? '-' : tenths(value);
@@ -31,7 +33,8 @@ const years = (value: number | null): string =>
 /** The netted case, then the optimum if it differs. */
 function both<T>(cases: PlanCases<T> | null, text: (value: T) => string): string {
   if (cases === null) return '-';
-  const [netted, optimum] = [text(cases.netted), text(cases.optimum)];
+  const netted = text(cases.netted);
+  const optimum = text(cases.optimum);
   return netted === optimum ? netted : `${netted} to ${optimum}`;
 }
 

@@ -45,7 +45,8 @@ function settlementDifferences(
     .sort((a, b) => a - b)
     .flatMap((member) => {
       const findings: Finding[] = [];
-      const [theirs, ours] = [published.get(member), replayed.get(member)];
+      const theirs = published.get(member);
+      const ours = replayed.get(member);
       const theirMilliWh = (theirs?.energyMilliWh ?? 0) * (theirs?.kind === 'GRID_SELL' ? -1 : 1);
       const ourWh = (ours?.energyWh ?? 0) * (ours?.kind === 'GRID_SELL' ? -1 : 1);
 
@@ -55,7 +56,8 @@ function settlementDifferences(
       }
 
       if (theirs !== undefined && ours !== undefined && theirs.kind === ours.kind) {
-        const [expectedPrice, price] = [theirs.priceMicroEurPerKwh, ours.priceMicroEurPerKwh];
+        const expectedPrice = theirs.priceMicroEurPerKwh;
+        const price = ours.priceMicroEurPerKwh;
         if (Math.abs(price - expectedPrice) > PRICE_TOLERANCE_MICRO_EUR_PER_KWH) {
           const what = `grid settlement of ${accountName(member)}: priceMicroEurPerKwh`;
           findings.push({ what, expected: expectedPrice, got: price });

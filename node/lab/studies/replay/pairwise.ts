@@ -22,7 +22,8 @@ export function matchPairwise(orders: readonly Order[]): ReplayTrade[] {
   let askLeftWh = asks[0]?.energyWh ?? 0;
 
   for (let b = 0, a = 0; b < bids.length && a < asks.length;) {
-    const [bid, ask] = [bids[b]!, asks[a]!];
+    const bid = bids[b]!;
+    const ask = asks[a]!;
     if (bid.limitMicroEurPerKwh < ask.limitMicroEurPerKwh) break;
 
     const energyWh = Math.min(bidLeftWh, askLeftWh);

@@ -24,7 +24,8 @@ function sumRows(terms: readonly Term[], rest: string, [label, totalWh]: Term): 
 /** The last row of each table is the sum of the others. */
 export function energyTables({ total, sharedWh }: ShownSavings, energy: SavingsReport['energy']): Table[] {
   const shared: Term = ['shared between members', sharedWh];
-  const [boughtWh, soldWh] = [energy.importWh - sharedWh, energy.exportWh - sharedWh];
+  const boughtWh = energy.importWh - sharedWh;
+  const soldWh = energy.exportWh - sharedWh;
   // The same rounded figures as in the two tables that derive them.
   const rounded = (wh: number) => 100 * (Math.round((wh + sharedWh) / 100) - Math.round(sharedWh / 100));
 

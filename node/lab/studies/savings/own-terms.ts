@@ -65,7 +65,9 @@ export function createOwnTerms(
     for (const [i, { member, importWh, exportWh, sharing }] of lines.entries()) {
       const own = members[member];
       if (own === undefined) continue;
-      const [netWh, sharedWh, simpleWh] = [importWh - exportWh, sharing?.sharedWh ?? 0, uncontrolledWh[i]!];
+      const netWh = importWh - exportWh;
+      const sharedWh = sharing?.sharedWh ?? 0;
+      const simpleWh = uncontrolledWh[i]!;
       costs[member] = {
         costNanoEur: own.cost(settled, netWh, sharedWh) + seasonal(netWh, sharedWh),
         gridOnlyNanoEur: own.gridOnly(settled, netWh),

@@ -186,7 +186,8 @@ function splitEntry(
 }
 
 function readEntry(entry: Node): Omit<CamtEntry, 'account' | 'rank'> {
-  const [amount, date] = [amountOf(entry, entry), dateOf(entry)];
+  const amount = amountOf(entry, entry);
+  const date = dateOf(entry);
   if (amount === null) throw broken(`the entry of ${date} has no amount`);
   const head = { date, cents: amount.cents, reference: texts(entry, 'AcctSvcrRef')[0] };
 

@@ -89,7 +89,8 @@ function haveOwnBalances({ columns }: BankTable, entries: readonly ReadRow[]): b
 function listCollectives(table: BankTable, entries: readonly ReadRow[]): Collective[] {
   const found: Collective[] = [];
   for (let i = 0; i < entries.length; i++) {
-    const [total, parts] = [entries[i]!, listParts(table, entries, i)];
+    const total = entries[i]!;
+    const parts = listParts(table, entries, i);
     if (parts.length === 0 || haveOwnBalances(table, [total, ...parts])) continue;
 
     found.push({ total, parts });
@@ -109,7 +110,8 @@ function foldParts(table: BankTable, entries: readonly ReadRow[], some: readonly
 }
 
 function describeDoubt({ total, parts }: Collective): string {
-  const [first, last] = [parts[0]!.row.line, parts.at(-1)!.row.line];
+  const first = parts[0]!.row.line;
+  const last = parts.at(-1)!.row.line;
   const subject = first === last ? `line ${first} is` : `lines ${first} to ${last} are`;
   return `${subject} taken for the details of line ${total.row.line} and not booked. If these are separate payments, unmerge the date and write it in each row`;
 }

@@ -38,7 +38,8 @@ const isOtherUnit = (cents: number, change: number): boolean =>
 
 /** Another reading under which the entries lead from one balance to the other, as a clause. */
 function findOtherReading(entries: readonly ReadRow[], opening: number, closing: number): string | undefined {
-  const [sum, change] = [sumCents(entries), closing - opening];
+  const sum = sumCents(entries);
+  const change = closing - opening;
   if (sum === -change) return 'with the opposite signs';
   if (isOtherUnit(sum, change)) return 'in another unit';
 
@@ -111,7 +112,9 @@ function listSteps({ columns }: BankTable, entries: readonly ReadRow[]): Step[] 
   const balances = entries.map(({ row }) => readBalance(textAt(row, columns.balance)));
   const known = new Set(balances);
   const steps: Step[] = [];
-  let [before, cents, fees]: [number | null, number, number] = [null, 0, 0];
+  let before: number | null = null;
+  let cents = 0;
+  let fees = 0;
 
   for (const [i, entry] of entries.entries()) {
     cents += entry.cents;

@@ -60,7 +60,8 @@ function signedCents(row: Row, columns: Columns, options: BankOptions, currency:
   const read = (column: number) => readCents(row, column, currency);
   if (amount < 0) return read(credit) - Math.abs(read(debit));
 
-  const [cents, sign] = [read(amount), signOf(row, columns, options)];
+  const cents = read(amount);
+  const sign = signOf(row, columns, options);
   if (direction < 0 || cents >= 0) return sign * cents + 0;
   if (sign < 0) return cents;
   throw new TableError(
@@ -91,7 +92,8 @@ function signDebits(
   const [plus, minus] = [1, -1].map((sign) => entries[debits.findIndex((cents) => sign * cents > 0)]?.row);
   if (plus === undefined || minus === undefined) return entries;
 
-  const [ifPositive, ifNegative] = [countOwnBreaks(applySign(1)), countOwnBreaks(applySign(-1))];
+  const ifPositive = countOwnBreaks(applySign(1));
+  const ifNegative = countOwnBreaks(applySign(-1));
   if (countOwnBreaks(entries) < Math.min(ifPositive, ifNegative)) return entries;
   if (ifPositive !== ifNegative) return applySign(ifPositive < ifNegative ? 1 : -1);
 
@@ -128,7 +130,8 @@ function readReturn(
     /[1-9]/.test(textAt(row, column)) ? Math.abs(centsIn(row, textAt(row, column), currency)) : 0;
   const inText = readReturnText(text, cents);
   const reason = textAt(row, columns.returnReason);
-  const [returnedCents, feeCents] = [readSize(columns.returnedAmount), readSize(columns.returnFee)];
+  const returnedCents = readSize(columns.returnedAmount);
+  const feeCents = readSize(columns.returnFee);
   if (!inText.isReturn && isMissing(reason) && returnedCents + feeCents === 0) return {};
 
   const returnReason = findReasonCode(reason.toUpperCase());

@@ -159,7 +159,8 @@ function findWithHeader({ rows }: Grid, options: BankOptions): BankTable | null 
 
     const position = rows.findIndex(({ line }) => line === header.line);
     const layout = header.cells.map((cell) => wordsOf(String(cell))).join('|');
-    const [above, below] = [rows.slice(0, position), rows.slice(position + 1)];
+    const above = rows.slice(0, position);
+    const below = rows.slice(position + 1);
     const chosen = applyChoices(header, preferFilled(header, columns, below), options);
     return { layout, header, columns: chosen, above, below };
   }

@@ -38,7 +38,8 @@ function fillDateAcross(row: Row, column: number): Row {
 /** Adds a further line of an entry to its texts. A column with a role keeps its first value. */
 function appendLine(entry: Row, line: Row, roles: readonly number[]): Row {
   const cells = Array.from({ length: Math.max(entry.cells.length, line.cells.length) }, (_, column) => {
-    const [first = '', further = ''] = [entry.cells[column], line.cells[column]];
+    const first = entry.cells[column] ?? '';
+    const further = line.cells[column] ?? '';
     if (first === '') return further;
     return further === '' || further === first || roles.includes(column) ? first : `${first} ${further}`;
   });

@@ -157,7 +157,8 @@ export function sepaFile(issue: Issue, kind: OrderKind): string | null {
     kind === 'debit'
       ? ['pain.008.001.08', 'CstmrDrctDbtInitn', 'DD']
       : ['pain.001.001.09', 'CstmrCdtTrfInitn', 'TRF'];
-  const [id, name] = [batchId(issue, kind), sepaName(issue.issuer.name) || 'NOTPROVIDED'];
+  const id = batchId(issue, kind);
+  const name = sepaName(issue.issuer.name) || 'NOTPROVIDED';
   const totals: Element[] = [
     ['NbOfTxs', String(invoices.length)],
     ['CtrlSum', centsText(sumBy(invoices, (invoice) => Math.abs(orderedCents(invoice))))],

@@ -97,7 +97,8 @@ const nameMember = (community: Required<Community>, key: string): string =>
 
 function offerReferences(community: Required<Community>, fits: readonly Fit[]): string {
   const offers = [...new Set(fits.map(({ key }) => key))].map((key) => {
-    const [reference, name] = [chooseReference(community, key), nameMember(community, key)];
+    const reference = chooseReference(community, key);
+    const name = nameMember(community, key);
     return reference === name ? `"${name}"` : `"${reference}" for "${name}"`;
   });
   return `give ${offers.join(', or ')}`;

@@ -36,7 +36,8 @@ const withIssue = ({ books }: IssueRequest, issue: Issue): Books => ({
 
 /** A newcomer under a former member's name would get that member's balance. An explicit `account` says who is meant. */
 export function checkSuccessors({ source, books }: IssueRequest, issue: Issue): Finding[] {
-  const [billed, ledger] = [listBilled(books), buildLedger(books)];
+  const billed = listBilled(books);
+  const ledger = buildLedger(books);
 
   return source.file.members.flatMap((member): Finding[] => {
     const { name, joined = '', account, iban = '' } = member;
@@ -190,7 +191,8 @@ export function checkMoves(request: IssueRequest, issue: Issue): Finding[] {
   return [...billed].flatMap(([month, invoices]): Finding[] => {
     const contradicted = request.source.file.members.filter((member) => {
       const { joined = invoicesOf(billed, member)[0]?.from ?? '9999', left = '9999' } = member;
-      const [from, to] = [[joined, start, `${month}-01`].sort()[2]!, [left, lastDayOf(month)].sort()[0]!];
+      const from = [joined, start, `${month}-01`].sort()[2]!;
+      const to = [left, lastDayOf(month)].sort()[0]!;
       const invoice = invoices.get(accountKey(member));
       return invoice ? invoice.from !== from || invoice.to !== to : from <= to;
     });
@@ -205,7 +207,8 @@ export function checkMoves(request: IssueRequest, issue: Issue): Finding[] {
 /** Names the one-off charges and opening balances of the file that no invoice shows. */
 export function checkOneOffs(request: IssueRequest, issue: Issue): Finding[] {
   const books = withIssue(request, issue);
-  const [billed, ledger] = [listBilled(books), buildLedger(books)];
+  const billed = listBilled(books);
+  const ledger = buildLedger(books);
   const months = [...billed.keys()];
   const stated = (lines: Invoice['lines']) =>
     lines.flatMap(({ kind, text, netCents }) => (kind === 'charge' ? [[text, netCents]] : []));
@@ -232,7 +235,8 @@ export function checkOneOffs(request: IssueRequest, issue: Issue): Finding[] {
       return warn(message, invoice && month, 'give them a month in which the member is billed');
     });
 
-    const [account, last] = [ensureAccount(ledger, key), invoicesOf(billed, member).at(-1)];
+    const account = ensureAccount(ledger, key);
+    const last = invoicesOf(billed, member).at(-1);
     const isAwaited = account.documents.length === 0 && left >= issue.month;
     if (isAwaited || Math.round(openingBalance * 100) === fileOpeningCents(account)) return unbilled;
 

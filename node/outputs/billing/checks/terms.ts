@@ -29,11 +29,14 @@ function findSupplierPrice({ tariff }: Rates): number {
 }
 
 function describeImplausible(rates: Rates, before: Rates | undefined): string[] {
-  const [prices, earlier] = [listPrices(rates), before && listPrices(before)];
-  const [supplier, buy] = [findSupplierPrice(rates), prices['billing.buyPerKwh']];
+  const prices = listPrices(rates);
+  const earlier = before && listPrices(before);
+  const supplier = findSupplierPrice(rates);
+  const buy = prices['billing.buyPerKwh'];
 
   return (Object.keys(prices) as (keyof typeof prices)[]).flatMap((key) => {
-    const [price, old] = [prices[key], earlier?.[key] ?? 0];
+    const price = prices[key];
+    const old = earlier?.[key] ?? 0;
     const lead = `${key} is ${price / 1e6}`;
     if (supplier > 0 && price > MAX_SUPPLIER_FACTOR * supplier)
       return `${lead}, but a supplier charges ${supplier / 1e6}`;

@@ -23,7 +23,8 @@ import { type MonthSettlement, type SettleOptions, settlePeriodAgain } from './s
 
 /** The directory in which `billing reconcile` stored the official data of the month, or else of other months. */
 function findRecordsDir({ books }: IssueRequest, own: string | null, month: string): string {
-  const [inBooks, inOwn] = [listRecordedMonths(books.dir), listRecordedMonths(own)];
+  const inBooks = listRecordedMonths(books.dir);
+  const inOwn = listRecordedMonths(own);
   const usesBooks = inBooks.includes(month) || (inBooks.length > 0 && !inOwn.includes(month));
   return own === null || usesBooks ? books.dir : own;
 }

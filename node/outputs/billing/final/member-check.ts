@@ -165,7 +165,8 @@ export function checkShares({ community, own }: MemberCheck) {
   };
   for (const [i, source] of [...own.sources].entries()) {
     const netWh = source === 'k' ? own.importWh[i]! - own.exportWh[i]! : 0;
-    const [importsWh, exportsWh] = [community.netImportWh[i]!, community.netExportWh[i]!];
+    const importsWh = community.netImportWh[i]!;
+    const exportsWh = community.netExportWh[i]!;
     const isRight = (shareWh: number, ownWh: number, allWh: number): boolean => {
       if (ownWh <= 0) return shareWh === 0;
       if (ownWh > allWh) return false;

@@ -114,7 +114,8 @@ function describeOverload(member: string, name: string, series: Series, limitW: 
 /** From a member's first step of the month to its last; empty if it has none. */
 function findMemberTime({ month, members }: SettledMonth, id: string): Interval {
   const own = members.find((member) => member.id === id)?.own ?? [];
-  const [from, until] = [Math.max(0, own.findIndex(Boolean)), own.findLastIndex(Boolean) + 1];
+  const from = Math.max(0, own.findIndex(Boolean));
+  const until = own.findLastIndex(Boolean) + 1;
   return { startMs: startOfStep(month, from), endMs: startOfStep(month, until) };
 }
 

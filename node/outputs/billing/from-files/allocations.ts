@@ -158,7 +158,8 @@ function checkSide(
     const excesses = claimedWh[k]!.map(
       (wh, i) => wh - Math.min(wh * coveredShares[i]!, sumMetered(flows, windows[i]!)),
     );
-    const [totalWh, excessWh] = [sum(claimedWh[k]!), Math.round(sum(excesses))];
+    const totalWh = sum(claimedWh[k]!);
+    const excessWh = Math.round(sum(excesses));
     const limitWh = Math.max(MIN_EXCESS_WH, MAX_EXCESS_SHARE * totalWh);
     if (excessWh < limitWh) return [];
 

@@ -110,7 +110,8 @@ export function selectMembers(
   const { books } = request;
   const closed = findLatestInvoices(books, month);
   const before = findLatestInvoices(books, addMonths(month, -1));
-  const [ids, updated] = [assignMemberIds(request), findUpdatedMembers(request)];
+  const ids = assignMemberIds(request);
+  const updated = findUpdatedMembers(request);
   const earlierIssues = listIssues(books).filter((issue) => issue.month < month);
   const earlier = new Set(earlierIssues.flatMap(({ invoices }) => invoices.map(({ account }) => account)));
 

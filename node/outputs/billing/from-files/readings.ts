@@ -144,7 +144,8 @@ export function memberReadings(
   let estimatedWh = 0;
 
   const read = (what: string, series: Series | undefined, span: Period, counted?: readonly Period[]) => {
-    const [first, steps] = [stepAt(span.startMs), (span.endMs - span.startMs) / stepMs];
+    const first = stepAt(span.startMs);
+    const steps = (span.endMs - span.startMs) / stepMs;
     const stepped = onSteps(series, { ...span, stepMs, steps }, method);
     if (stepped.periods.length === 0) return stepped;
 
@@ -162,7 +163,8 @@ export function memberReadings(
 
   const addFlow = (point: PointReadings, flow: Flow): void => {
     const { series, allocation, span } = flow;
-    const [isImport, what] = [isDraw(flow), nameFlow(flow)];
+    const isImport = isDraw(flow);
+    const what = nameFlow(flow);
     const metered = read(what, series, span, flow.counted);
     const meteredWh = point[isImport ? 'importWh' : 'exportWh'].subarray(stepAt(span.startMs));
     for (let step = 0; step < metered.wh.length; step++) meteredWh[step]! += metered.wh[step]!;

@@ -291,7 +291,8 @@ export function prepareIssue(
   const head = buildHead(request, totals);
   checkAccounts(request, head.month);
 
-  const [indexes, billed] = [indexTotalsByName(request, totals), findLatestInvoices(books, head.month)];
+  const indexes = indexTotalsByName(request, totals);
+  const billed = findLatestInvoices(books, head.month);
   const incentive = computeIncentive(request, head.terms, totals);
   const issue = { ...head, incentive: incentive?.whole ?? null };
   const run = { request, issue, ledger: buildLedger(books), updated: findUpdatedMembers(request) };

@@ -80,7 +80,8 @@ function dateItem(
   );
 
   return periods.map(({ from }, i) => {
-    const [startWh = 0, endWh] = [ends[i - 1], ends[i]!];
+    const startWh = ends[i - 1] ?? 0;
+    const endWh = ends[i]!;
     return { ...item, from, energyWh: endWh - startWh, netNanoEur: valueUpTo(endWh) - valueUpTo(startWh) };
   });
 }
@@ -98,7 +99,8 @@ function groupRuns<T>(parts: readonly T[], keyOf: (part: T) => unknown): T[][] {
 
 /** The member's billed days within consecutive periods. */
 function findBilledDays(periods: readonly RatePeriod[], own: MemberTerms): { from: string; to: string } {
-  const [{ from }, { to }] = [periods[0]!, periods.at(-1)!];
+  const { from } = periods[0]!;
+  const { to } = periods.at(-1)!;
   return { from: from > own.from ? from : own.from, to: to < own.to ? to : own.to };
 }
 
@@ -250,7 +252,8 @@ export function divideIncentive(
   const cents = paidCents ?? toCents(total, 'EUR');
   const divided = BigInt(divideRounded(BigInt(cents) * BigInt(BPS_ONE - keptBps), BigInt(BPS_ONE)));
 
-  let [weight, given] = [0n, 0];
+  let weight = 0n;
+  let given = 0;
   const byMember = members.map(({ incentiveNanoEur = 0n }) => {
     weight += incentiveNanoEur;
     const own = (total === 0n ? 0 : divideRounded(divided * weight, total)) - given;

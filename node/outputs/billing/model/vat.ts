@@ -34,7 +34,8 @@ export function listVatWarnings({ issuer, invoices }: Issue): string[] {
     invoices.filter(({ lines }) => lines.some((line) => line.vatCents !== 0 && isSaleLine(line) === isSale));
   const listNames = (some: readonly Invoice[]) => listOf(some.map(({ recipient }) => recipient.name));
 
-  const [buyers, sellers] = [listTaxed(false), listTaxed(true)];
+  const buyers = listTaxed(false);
+  const sellers = listTaxed(true);
   const withoutNumber = sellers.filter(({ recipient }) => recipient.vatId === null);
   const withoutAddress = [...new Set([...buyers, ...sellers])].filter(
     ({ recipient }) => recipient.address.length === 0,

@@ -160,7 +160,8 @@ export function bookByHand(draft: Draft, payment: HandPayment, above?: Booking):
     throw usageError('a deposit goes to the fund of a chain', 'book it without --community');
 
   const cents = kind === 'payout' ? -payment.cents : payment.cents;
-  const [account, reference] = [findAccount(draft, member), payment.reference.trim()];
+  const account = findAccount(draft, member);
+  const reference = payment.reference.trim();
   const invoice = draft.ledger.documents.get(reference)?.invoice;
   if (invoice !== undefined && invoice.account !== account)
     throw usageError(

@@ -109,7 +109,8 @@ export function tieEntry(draft: Draft, entry: EntryState, { id, account, cents, 
 
 /** Assigns what is left of an entry, or `partCents` of it, given without a sign. */
 export function assignToMember(draft: Draft, id: string, member: string, partCents?: number): void {
-  const [entry, account] = [findAssignable(draft, id), findAccount(draft, member)];
+  const entry = findAssignable(draft, id);
+  const account = findAccount(draft, member);
   const clues = readClues(draft, entry);
   const rest = entry.decisions.length === 0 ? clues.cents : entry.suspenseCents;
   const cents = partCents === undefined ? rest : partCents * Math.sign(rest);
@@ -156,7 +157,8 @@ export function assignToOrder(draft: Draft, id: string, name: string): void {
   if (entry.decisions.length > 0)
     throw usageError(`a part of entry ${id} is assigned`, `use --member, or --undo ${id} first`);
 
-  const [batch, order] = [draft.ledger.batches.get(name), draft.ledger.orders.get(name)];
+  const batch = draft.ledger.batches.get(name);
+  const order = draft.ledger.orders.get(name);
   if (batch) assignToBatch(draft, entry, name, batch);
   else {
     if (order === undefined)

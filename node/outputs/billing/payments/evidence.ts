@@ -30,7 +30,8 @@ export const buildOrderShare = (
 
 /** An entry that is older than the confirmation is the real one: its statement came late. */
 export function canConfirm(order: Order, date: string): boolean {
-  const [confirmed, returned] = [findConfirmation(order), findEvent(order, 'returned')?.booking];
+  const confirmed = findConfirmation(order);
+  const returned = findEvent(order, 'returned')?.booking;
   return (!confirmed || date < confirmed.date) && (!returned || date <= returned.date);
 }
 

@@ -45,7 +45,8 @@ function listUnpaid(account: Account, { left }: MemberSection): Reminder['items'
 }
 
 export function listReminders({ source, books, ledger, today: date }: Draft): Reminder[] {
-  const [ids, issuer] = [assignMemberIds({ source, books }), readIssuer(source)];
+  const ids = assignMemberIds({ source, books });
+  const issuer = readIssuer(source);
   const dueDate = addDays(date, source.file.billing?.dueDays ?? 14);
 
   return source.file.members.flatMap((member) => {

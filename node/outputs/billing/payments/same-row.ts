@@ -15,7 +15,8 @@ const showsAmount = (cell: string, { cents }: BankTransaction): boolean =>
 
 /** An entry's text has the cells that were not read, and so the day and amount of any other reading. */
 function contains(entry: BankTransaction, other: BankTransaction, isAmountNeeded: boolean): boolean {
-  const [cells, otherCells] = [listCells(entry), listCells(other)];
+  const cells = listCells(entry);
+  const otherCells = listCells(other);
   const isExplained = (cell: string) =>
     otherCells.includes(cell) || /^[0.,-]*$/.test(cell) || showsAmount(cell, other) || showsDay(cell, other);
 

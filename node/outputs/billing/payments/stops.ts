@@ -37,7 +37,8 @@ export const isSameMandate = (one: Invoice['mandate'], other: Invoice['mandate']
 /** Whether an order would repeat the details that the bank objected to. */
 function repeats({ order, stop }: StoppedOrder, parties: Parties, isDebit: boolean): boolean {
   const before = listDetails({ ...order.invoice, issuer: order.issue.issuer });
-  const [former, present] = [order.invoice.mandate, parties.mandate];
+  const former = order.invoice.mandate;
+  const present = parties.mandate;
   const isKept = isSameMandate(former, present) && former!.signed === present!.signed;
   const now = listDetails(isKept ? { ...parties, mandate: former } : parties);
 

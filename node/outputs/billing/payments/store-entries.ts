@@ -31,7 +31,8 @@ function compare(
 
 /** Releases up to 0.4.0 stored a workbook's cell that shows 0007 as 7. */
 function hasSameCells(stored: BankTransaction, read: BankTransaction): boolean {
-  const [cells, others] = [stored.text.split(' | '), read.text.split(' | ')];
+  const cells = stored.text.split(' | ');
+  const others = read.text.split(' | ');
   return cells.length === others.length && cells.every((cell, i) => isSameCell(cell, others[i]!));
 }
 
@@ -50,7 +51,8 @@ const keyOf = ({ source }: Draft, { date, cents, currency }: BankTransaction): s
 /** Returns a search among the layout's entries without a row's hash, which finds each of them once. */
 function createUnhashedSearch(draft: Draft, { layout, transactions }: BankStatement) {
   const identify = (entry: BankTransaction) => `${keyOf(draft, entry)} ${entry.text}`;
-  const [layoutId, unchanged] = [shortId(layout), new Set(transactions.map(identify))];
+  const layoutId = shortId(layout);
+  const unchanged = new Set(transactions.map(identify));
 
   // An ignored zero must not keep its row's real amount out of the books.
   const entries = [...draft.ledger.entries.values()]

@@ -15,7 +15,10 @@ interface Style {
   readonly anchor?: 'start' | 'middle' | 'end';
 }
 
-const [LEFT, RIGHT, TOP, BOTTOM] = [56, 545, 42, 796];
+const LEFT = 56;
+const RIGHT = 545;
+const TOP = 42;
+const BOTTOM = 796;
 const WIDTH = RIGHT - LEFT;
 const HALF = 236;
 const SECOND_COLUMN = RIGHT - HALF;

@@ -12,7 +12,8 @@ import { type InvoiceView, issuerLines, memberField } from './view.ts';
 const cells = (text: string, amount: string): string[] => [text, '', '', '', '', '', amount];
 
 export function reminderView({ member, id, issuer, date, dueDate, items }: Reminder): InvoiceView {
-  const [first, last] = [items[0]!, items.at(-1)!];
+  const first = items[0]!;
+  const last = items.at(-1)!;
   const language = member.language ?? last.invoice.language;
   const speaker = translatorOf(language, last.issue.terms.currency);
   const { say } = speaker;

@@ -49,7 +49,8 @@ function lineRow({ issue, invoice, speaker }: Context, line: InvoiceLine): Table
   const { kind, energyWh, priceMicroEurPerKwh: price, netCents, vatBps, vatCents } = line;
   const { from = invoice.from, to = invoice.to } = line;
   const dates = line.from === undefined ? '' : `${speaker.date(from)} – ${speaker.date(to)}`;
-  const [days, monthDays] = [daysBetween(from, to) + 1, daysOfMonth(issue.month)];
+  const days = daysBetween(from, to) + 1;
+  const monthDays = daysOfMonth(issue.month);
   const partFee =
     kind === 'fee' && days < monthDays
       ? say('partFee', { days, monthDays, fee: speaker.money(ratesOn(issue.terms, from).feeCents) })
@@ -72,7 +73,8 @@ function rowsOf(context: Context): TableRow[] {
   const { issue, invoice, speaker } = context;
   const { say, cents } = speaker;
   const lines = [...invoice.lines, ...invoice.deductions];
-  const [net, vat] = [sumBy(lines, (line) => line.netCents), sumBy(lines, (line) => line.vatCents)];
+  const net = sumBy(lines, (line) => line.netCents);
+  const vat = sumBy(lines, (line) => line.vatCents);
   // The VAT of two sellers has no sum; the note below the table states each one's.
   const sellers = new Set(lines.filter(({ vatCents }) => vatCents !== 0).map(isSaleLine));
   const sums = issue.separatesVat && sellers.size > 1 ? ['', '', ''] : [cents(net), '', cents(vat)];

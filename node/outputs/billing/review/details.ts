@@ -31,14 +31,16 @@ export function reviewAccount(
   const holder = ({ accountHolder, name }: MemberSection) => accountHolder ?? name;
   const strangers = others.filter((other) => holder(other.member) !== holder(member));
 
-  const [{ iban }, former] = [invoice.recipient, history.at(-1)?.recipient];
+  const { iban } = invoice.recipient;
+  const former = history.at(-1)?.recipient;
   const isNewIban = iban !== former?.iban;
   const owners = strangers.filter((other) =>
     [other.invoice, other.history.at(-1)].some((own) => iban !== null && own?.recipient.iban === iban),
   );
 
   // Only a direct debit states its mandate.
-  const [mandate, formerMandate] = [invoice.mandate?.id, history.findLast((own) => own.mandate)?.mandate?.id];
+  const mandate = invoice.mandate?.id;
+  const formerMandate = history.findLast((own) => own.mandate)?.mandate?.id;
   const isNewMandate = mandate !== undefined && mandate !== formerMandate;
   const signers = strangers.filter((other) => other.member.mandate?.id === mandate);
   const lastDebt = history.findLast(({ settledBy }) => settledBy === 'debit' || settledBy === 'transfer');

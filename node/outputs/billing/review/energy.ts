@@ -20,7 +20,8 @@ interface Quantity {
 }
 
 /** Positions in a day of an invoice. */
-const [IMPORT, EXPORT] = [0, 2];
+const IMPORT = 0;
+const EXPORT = 2;
 /** Fewer days say little about a member's level. */
 const MIN_DAYS = 7;
 /** Levels within this factor are alike. */
@@ -111,7 +112,8 @@ function isGradual(last: Invoice, invoice: Invoice, channel: number): boolean {
 
 /** Whether no day's consumption is like any of the month before. */
 function hasJumped(last: Invoice, invoice: Invoice): boolean {
-  const [before, after] = [listDays(last, IMPORT), listDays(invoice, IMPORT)];
+  const before = listDays(last, IMPORT);
+  const after = listDays(invoice, IMPORT);
   return Math.min(...before) > Math.max(...after) || Math.min(...after) > Math.max(...before);
 }
 

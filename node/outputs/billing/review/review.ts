@@ -25,13 +25,15 @@ export interface Review {
 
 /** A member without a new document takes part with its latest one, so that the others can be compared with it. */
 function listComparisons({ source, books }: IssueRequest, issue: Issue, lastMonth: string): Comparison[] {
-  const [ledger, closed] = [buildLedger(books), findLatestInvoices(books, lastMonth)];
+  const ledger = buildLedger(books);
+  const closed = findLatestInvoices(books, lastMonth);
   const issued = new Map(issue.invoices.map((invoice) => [invoice.account, invoice]));
 
   return source.file.members.flatMap((member) => {
     const key = accountKey(member);
     const history = ensureAccount(ledger, key).documents.map(({ invoice }) => invoice);
-    const [invoice, last] = [issued.get(key) ?? closed.get(key) ?? history.at(-1), closed.get(key)];
+    const invoice = issued.get(key) ?? closed.get(key) ?? history.at(-1);
+    const last = closed.get(key);
     return invoice
       ? { member, invoice, last: last && !isCancellation(last) ? last : undefined, history }
       : [];

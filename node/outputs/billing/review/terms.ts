@@ -42,13 +42,15 @@ const DELICATE_KEYS = ['billing.issuer.iban', 'timeZone'];
 function isSuspicious(key: string, old: unknown, value: unknown): boolean {
   if (DELICATE_KEYS.includes(key)) return old !== 'none';
 
-  const [a, b] = [Number(old), Number(value)];
+  const a = Number(old);
+  const b = Number(value);
   return /PerKwh|PerMonth/.test(key) && a > 0 && b > 0 && Math.max(a / b, b / a) >= SLIP_FACTOR;
 }
 
 function describeDifferences(before: Values, after: Values, when = ''): Change[] {
   return Object.keys({ ...before, ...after }).flatMap((key) => {
-    const [old, value] = [before[key] ?? 'none', after[key] ?? 'none'];
+    const old = before[key] ?? 'none';
+    const value = after[key] ?? 'none';
     if (isDeepStrictEqual(old, value)) return [];
 
     const isPlain = typeof old !== 'object' && typeof value !== 'object';

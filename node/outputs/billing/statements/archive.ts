@@ -54,7 +54,8 @@ function checkOpenings(root: string, { fromStep, month, genesisHash, bills, curr
   const closings = new Map(previous.map((bill) => [bill.member, bill.closingNanoEur]));
   const openings = new Map(bills.map((bill) => [bill.member, bill.openingNanoEur]));
   for (const member of new Set([...closings.keys(), ...openings.keys()])) {
-    const [closing, opening] = [closings.get(member), openings.get(member)];
+    const closing = closings.get(member);
+    const opening = openings.get(member);
     // A departed member with a fraction of a cent gets no bill.
     if (closing && opening ? closing === opening : centsOf(closing ?? opening!, currency) === 0) continue;
     throw billingError(

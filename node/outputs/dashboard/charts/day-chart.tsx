@@ -35,7 +35,8 @@ export function DayChart({ day, view }: { day: Day; view: keyof typeof DAY_VIEWS
 
 /** Round values that span the data and zero, ascending. */
 function ticksOf(valuesWh: readonly number[]): number[] {
-  const [low, high] = [Math.min(0, ...valuesWh), Math.max(10, ...valuesWh)];
+  const low = Math.min(0, ...valuesWh);
+  const high = Math.max(10, ...valuesWh);
   const least = (high - low) / 6;
   const decade = 10 ** Math.floor(Math.log10(least));
   const gap = decade * ([1, 2, 5].find((factor) => factor * decade >= least) ?? 10);
@@ -46,7 +47,9 @@ function ticksOf(valuesWh: readonly number[]): number[] {
 function Picture({ day, series }: { day: Day; series: readonly DaySeries[] }) {
   const { ref, size } = useSize<HTMLDivElement>();
   const { width, em } = size;
-  const [left, top, bottom] = [3 * em, 1.8 * em, 14 * em];
+  const left = 3 * em;
+  const top = 1.8 * em;
+  const bottom = 14 * em;
   const stacks = day.map((row) => stackStep(series, row));
   const ticks = ticksOf(stacks.flat().map((span) => span?.toWh ?? 0));
   const slot = Math.max(0, width - left) / day.length;

@@ -66,7 +66,8 @@ function PriceBars({
   cheapest: Hours;
 }) {
   const values = prices.map(({ perKwh }) => perKwh);
-  const [top, bottom] = [Math.max(0, ...values), Math.min(0, ...values)];
+  const top = Math.max(0, ...values);
+  const bottom = Math.min(0, ...values);
   const scale = 100 / (top - bottom);
   return (
     <div aria-hidden="true">

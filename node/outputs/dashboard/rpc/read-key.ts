@@ -63,7 +63,9 @@ async function openLink(secret: string): Promise<void> {
 
 /** Takes a secret from the link that `wattmesh status` or `testnet up` prints. */
 function followLink(): void {
-  const [code, given, token] = [takeFromFragment('code'), takeFromFragment('key'), takeFromFragment('token')];
+  const code = takeFromFragment('code');
+  const given = takeFromFragment('key');
+  const token = takeFromFragment('token');
   const secret = code ?? given;
   if (secret !== null) linkOpened = openLink(secret);
   if (token === null) return;

@@ -69,7 +69,8 @@ export async function auditProofs(
 ): Promise<ProofAudit | null> {
   await installHasher();
   const rules = proofRules();
-  const [trade, member] = [trades.at(-1), prosumers[0]];
+  const trade = trades.at(-1);
+  const member = prosumers[0];
   const asked: ParamsInput<'chain_getProof'>[] = [
     ...(trade === undefined ? [] : [{ tradeId: trade.id }]),
     ...(member === undefined ? [] : [{ balance: { account: member.id } }]),

@@ -48,7 +48,8 @@ async function askReplay(
   };
   const cost = answer.kpis.find(({ key }) => key === 'communityCostNanoEur');
   if (cost == null || cost.actual === null || cost.simulated === null) return { bonuses };
-  const [withPolicyNanoEur, withoutPolicyNanoEur] = [-BigInt(cost.actual), -BigInt(cost.simulated)];
+  const withPolicyNanoEur = -BigInt(cost.actual);
+  const withoutPolicyNanoEur = -BigInt(cost.simulated);
   return { bonuses, regulation: { withPolicyNanoEur, withoutPolicyNanoEur } };
 }
 

@@ -21,7 +21,8 @@ export async function readRunLedger(call: RpcCall, steps: number): Promise<RunLe
   const activity = await readAllPages((cursor) => call('billing_getActivity', { ...period, cursor }));
 
   const balances = new Map<string, bigint>();
-  let [bills, minerFees] = [0n, 0n];
+  let bills = 0n;
+  let minerFees = 0n;
   for (const { member, totals } of activity) {
     balances.set(member, (balances.get(member) ?? 0n) + BigInt(totals.amountNanoEur));
     for (const { kind, amountNanoEur } of totals.kinds) {

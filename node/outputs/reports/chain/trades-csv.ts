@@ -5,7 +5,6 @@ import { computeRoots } from '../../../chain/protocol/batched-roots.ts';
 import { TRADE_KINDS, Trade } from '../../../chain/protocol/receipts.ts';
 import { labelTradeKind } from '../../../home/analytics/kpi/seed-labels.ts';
 import { csvText } from '../../../platform/files/csv-output.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import type { TradeReceipt } from './collect.ts';
 import type { StepCalendar } from './csv.ts';
 import { decodeTrade, groupByStep } from './steps.ts';
@@ -43,7 +42,7 @@ export function formatStepTrades(step: number, trades: readonly Trade[], labels:
   const ids = computeRoots(Trade, trades);
 
   const rows = trades.map((trade, i) => [
-    toHex(ids[i]!),
+    ids[i]!.toHex(),
     step,
     startUtc,
     labelTradeKind(chainName, TRADE_KINDS[trade.kind]!),

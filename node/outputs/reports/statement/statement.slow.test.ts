@@ -9,7 +9,6 @@ import { createFixture, type Fixture, VERSIONS } from '../../../daemon/api/testi
 import { proofTextOf } from '../../../daemon/rpc/proof-text.ts';
 import type { ParamsInput } from '../../../daemon/rpc/schema/methods.ts';
 import { findMethod } from '../../../daemon/rpc/schema/methods.ts';
-import { toHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { requireProof } from '../../proofs/verify.ts';
 import { statementHtml } from './html.ts';
@@ -89,7 +88,7 @@ describe.each(VERSIONS)('on protocol %i', (version) => {
     it('verify offline, for every subject', async () => {
       const { items } = await fixture.call('market_listTrades', { limit: 1 });
       const trade = await prove({ tradeId: items[0]!.id });
-      expect(toHex(trade.facts[0]!.root)).toBe(items[0]!.id);
+      expect(trade.facts[0]!.root.toHex()).toBe(items[0]!.id);
       expect(factText(trade.facts[0]!, 'EUR')).toContain(items[0]!.seller);
       const height = fixture.core.chain.tip().height - 1;
       const { state } = fixture.core.chain.execution(fixture.core.chain.mainChainAt(height)!);
@@ -119,7 +118,7 @@ describe.each(VERSIONS)('on protocol %i', (version) => {
       const few = await prove({ tradeId: items[0]!.id, headers: 3 });
       expect(few.headers).toHaveLength(4);
       const all = await prove({ tradeId: items[0]!.id, headers: Math.min(500, missing + 9) });
-      expect(toHex(all.tip!)).toBe(tip.idHex);
+      expect(all.tip!.toHex()).toBe(tip.idHex);
       expect(all.headers).toHaveLength(missing + 1);
     });
 
@@ -145,7 +144,7 @@ describe.each(VERSIONS)('on protocol %i', (version) => {
       writeFileSync(file, genesisToJson(fixture.community.document));
       const root = genesisRootFrom(file);
       expect(requireProof(text, root).ok).toBe(true);
-      expect(requireProof(text, genesisRootFrom(`0x${toHex(root)}`)).ok).toBe(true);
+      expect(requireProof(text, genesisRootFrom(`0x${root.toHex()}`)).ok).toBe(true);
       expect(codeOf(() => requireProof(text, new Uint8Array(32)))).toBe('PROOF_INVALID');
       expect(() => requireProof(text.replace('"policy"', '"trade"'))).toThrow(
         /proofs\[0\]\.gindex .*check: subject/,
@@ -171,8 +170,8 @@ describe.each(VERSIONS)('on protocol %i', (version) => {
       const { text, count } = await statementProofs(asClient, statement);
       const { facts, headers } = requireProof(text);
       expect(facts).toHaveLength(count);
-      const trades = facts.filter(({ subject }) => subject === 'trade').map(({ root }) => toHex(root));
-      const proven = facts.map(({ root }) => toHex(root));
+      const trades = facts.filter(({ subject }) => subject === 'trade').map(({ root }) => root.toHex());
+      const proven = facts.map(({ root }) => root.toHex());
       expect(proven).toEqual(expect.arrayContaining(statement.lines.map(({ receiptId }) => receiptId)));
       expect(statement.lines.map(({ receiptId }) => receiptId)).toEqual(expect.arrayContaining(trades));
       expect(trades.length).toBeGreaterThan(2);

@@ -27,7 +27,9 @@ export interface Census {
  * which carry no gossip.
  */
 export function countPeers({ settings, node, admission, links, liveness }: PlanParts): Census {
-  const [answering, full, silent] = [new Set<string>(), new Set<string>(), new Set<string>()];
+  const answering = new Set<string>();
+  const full = new Set<string>();
+  const silent = new Set<string>();
 
   for (const connection of node.getConnections()) {
     if (!connection.direct || admission.standing(connection) !== 'member') continue;

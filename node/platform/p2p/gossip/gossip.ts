@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
 import { type GossipSubComponents, gossipsub, StrictNoSign } from '@chainsafe/libp2p-gossipsub';
-import { toHex } from '../../util/bytes.ts';
 import type { GossipRouter } from '../internals/gossip-router.ts';
 import type { Names } from '../names.ts';
 import type { Penalties } from '../penalties.ts';
@@ -32,7 +31,7 @@ export function createGossipService(options: {
   const service = gossipsub({
     globalSignaturePolicy: StrictNoSign,
     msgIdFn: hashMessage,
-    msgIdToStrFn: toHex,
+    msgIdToStrFn: (id: Uint8Array) => id.toHex(),
     asyncValidation: true,
     floodPublish: true,
     batchPublish: true,

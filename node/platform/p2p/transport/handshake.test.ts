@@ -1,6 +1,5 @@
 import { pureJsCrypto } from '@chainsafe/libp2p-noise';
 import { expect, test } from 'vitest';
-import { toHex } from '../../util/bytes.ts';
 import { decodePrivateKey, identityFromSeed } from '../identity.ts';
 import { loadIdentityKey, noiseCrypto } from './handshake.ts';
 
@@ -9,8 +8,8 @@ test("a key exchange gives the same secret as Noise's own implementation", () =>
   const seeded = noiseCrypto.generateX25519KeyPairFromSeed(new Uint8Array(32).fill(7));
 
   for (const ours of [noiseCrypto.generateX25519KeyPair(), seeded]) {
-    expect(toHex(noiseCrypto.generateX25519SharedKey(ours.privateKey, theirs.publicKey))).toBe(
-      toHex(pureJsCrypto.generateX25519SharedKey(theirs.privateKey, ours.publicKey)),
+    expect(noiseCrypto.generateX25519SharedKey(ours.privateKey, theirs.publicKey).toHex()).toBe(
+      pureJsCrypto.generateX25519SharedKey(theirs.privateKey, ours.publicKey).toHex(),
     );
   }
 });
@@ -28,7 +27,7 @@ test("the identity key signs as libp2p's own does", async () => {
   const { privateKey } = identityFromSeed(new Uint8Array(32).fill(3));
   const message = new TextEncoder().encode('noise-libp2p-static-key:');
 
-  expect(toHex(await loadIdentityKey(privateKey).sign(message))).toBe(
-    toHex(await decodePrivateKey(privateKey).sign(message)),
+  expect((await loadIdentityKey(privateKey).sign(message)).toHex()).toBe(
+    (await decodePrivateKey(privateKey).sign(message)).toHex(),
   );
 });

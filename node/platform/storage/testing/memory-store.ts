@@ -1,4 +1,4 @@
-import { compareBytes, fromHex, toHex } from '../../util/bytes.ts';
+import { compareBytes, fromHex } from '../../util/bytes.ts';
 import { assert } from '../../util/errors.ts';
 import type { Store, StoreEntry, StoreOp } from '../interface.ts';
 import { decodeRecord, encodeRecord } from '../record.ts';
@@ -15,13 +15,14 @@ export function createMemoryStore(records: Map<string, Uint8Array> = new Map()):
   }
 
   function apply(op: StoreOp): void {
-    if (op.type === 'put') records.set(toHex(op.key), encodeRecord(op.key, op.value));
-    else records.delete(toHex(op.key));
+    if (op.type === 'put') records.set(op.key.toHex(), encodeRecord(op.key, op.value));
+    else records.delete(op.key.toHex());
   }
 
   async function* entries(from: Uint8Array, to: Uint8Array, limit: number): AsyncGenerator<StoreEntry> {
     checkOpen();
-    const [low, high] = [toHex(from), toHex(to)];
+    const low = from.toHex();
+    const high = to.toHex();
     const inside = [...records]
       .filter(([hex]) => hex >= low && hex < high)
       .map(([hex, stored]) => ({ key: fromHex(hex)!, stored: stored.slice() }))
@@ -36,7 +37,7 @@ export function createMemoryStore(records: Map<string, Uint8Array> = new Map()):
 
   function getSync(key: Uint8Array): Uint8Array | null {
     checkOpen();
-    const stored = records.get(toHex(key));
+    const stored = records.get(key.toHex());
     if (stored === undefined) return null;
     const payload = decodeRecord(key, stored.slice());
     if (payload === null) throw recordDamagedError(key);

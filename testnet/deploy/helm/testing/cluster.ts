@@ -64,7 +64,9 @@ async function prepareOptions(
   home: string,
 ): Promise<Record<'etcd' | 'api' | 'manager', Record<string, string>>> {
   const url = async () => `http://127.0.0.1:${await freePort()}`;
-  const [store, peers, port] = [await url(), await url(), String(await freePort())];
+  const store = await url();
+  const peers = await url();
+  const port = String(await freePort());
   const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
   writeFileSync(join(home, 'key.pem'), privateKey.export({ type: 'pkcs1', format: 'pem' }));
   writeFileSync(join(home, 'tokens.csv'), 'test,admin,1,system:masters\n');

@@ -56,7 +56,8 @@ function listUse(damages: readonly Damage[], { hasRoof }: YearLayout): number[] 
 
 /** `readings[i]` is taken at the start of hour i. A value of null is an empty cell. */
 function applyDamage({ kind, from, hours }: Damage, readings: number[], values: (number | null)[]): void {
-  const [until, before] = [from + hours, readings[from]!];
+  const until = from + hours;
+  const before = readings[from]!;
 
   if (kind === 'outage' || kind === 'blank') values.fill(null, from, until);
   if (kind === 'zeros' || kind === 'counting') values.fill(0, from, until);

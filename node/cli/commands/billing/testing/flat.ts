@@ -10,7 +10,9 @@ import { testLane } from './test-lane.ts';
 /** From and until, in hours since the start of June. */
 type Hours = [number, number];
 
-export const [JUNE, BOTH, TRUE_WH] = [720, 1464, 287_720];
+export const JUNE = 720;
+export const BOTH = 1464;
+export const TRUE_WH = 287_720;
 export const range = (from: number, until: number) =>
   Array.from({ length: until - from }, (_, i) => from + i);
 const time = (hour: number) => new Date(Date.UTC(2026, 5, 1, hour)).toISOString();

@@ -38,7 +38,8 @@ function listFlows({ home, noise }: Meter): number[] {
   const share = (i: number) => draws[i]! / 1000;
 
   return range(0, JUNE).map((hour) => {
-    const [day, time] = [Math.floor(hour / 24), hour % 24];
+    const day = Math.floor(hour / 24);
+    const time = hour % 24;
     const isCharging = home.includes('car') && isIn(time, [18, 20]) && share(JUNE + day) < 0.3;
     const sun = home.includes('roof') ? Math.max(0, Math.sin(((time - 6) / 12) * Math.PI)) : 0;
     const roofWh = 4000 * sun * share(JUNE + 30 + day);

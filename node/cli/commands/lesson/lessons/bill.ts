@@ -1,7 +1,6 @@
 /** The billing lab: each line derives from a receipt, whose Merkle branch leads to a block with proof of work. */
 
 import { requireProof } from '../../../../outputs/proofs/verify.ts';
-import { toHex } from '../../../../platform/util/bytes.ts';
 import { readText } from '../../../document-files.ts';
 import type { Attempt, Lesson, Mark } from './interface.ts';
 
@@ -13,7 +12,7 @@ async function check({ client, file, answer }: Attempt): Promise<Mark[]> {
   if (line === undefined) return [{ ok: false, text: `${file} proves no settled step: export more steps` }];
   const foreign: number[] = [];
   for (const { height, id } of headers) {
-    if ((await client.call('chain_getBlock', { height })).hash !== toHex(id)) foreign.push(height);
+    if ((await client.call('chain_getBlock', { height })).hash !== id.toHex()) foreign.push(height);
   }
   const steps = traded.map(({ step }) => step);
   const statement = await client.call('prosumer_getStatement', {

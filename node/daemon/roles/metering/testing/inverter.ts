@@ -54,7 +54,11 @@ export function runInverter(scenario: Scenario) {
   const inForce = () => (command && second * 1000 < command.untilMs! ? command : null);
   const changes: number[] = [];
   const stepsWh: number[] = Array(4 * HOURS).fill(0);
-  let [importWh, exportWh, batteryW, peakW, shown] = [0, 0, 0, 0, ''];
+  let importWh = 0;
+  let exportWh = 0;
+  let batteryW = 0;
+  let peakW = 0;
+  let shown = '';
   for (; second < HOURS * 3600; second++) {
     if (second < (crashAt ?? Number.POSITIVE_INFINITY)) {
       const registers = { importWh: Math.floor(importWh), exportWh: Math.floor(exportWh) };

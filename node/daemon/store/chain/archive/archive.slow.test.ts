@@ -17,7 +17,7 @@ import {
 } from '../../../../platform/storage/layout.ts';
 import { createRetryingStore } from '../../../../platform/storage/retrying-store.ts';
 import { createMemoryStore } from '../../../../platform/storage/testing/memory-store.ts';
-import { fromHex, toHex } from '../../../../platform/util/bytes.ts';
+import { fromHex } from '../../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../../platform/util/errors.ts';
 import { until } from '../../../../platform/util/testing/until.ts';
 import { createTestPeer, SILENT, startTestNode } from '../../../host/testing/node.ts';
@@ -67,20 +67,20 @@ const milestone = (height: number, stateOf = height) =>
   ({ type: 'put', key: milestoneKey(height, nodes[height]!.id), value: states.get(stateOf)! }) as const;
 /** Executing a stored block again checks the signature of its header. */
 const heightsByMessage = new Map(
-  nodes.map(({ signed, height }) => [toHex(headerMessage(rules.genesisRoot, signed.header)), height]),
+  nodes.map(({ signed, height }) => [headerMessage(rules.genesisRoot, signed.header).toHex(), height]),
 );
 
 function corrupt(original: Map<string, Uint8Array>, keys: Uint8Array[]) {
   const records = new Map(original);
-  for (const key of keys.map(toHex)) records.set(key, records.get(key)!.toReversed());
+  for (const key of keys.map((key) => key.toHex())) records.set(key, records.get(key)!.toReversed());
   const differing = () =>
-    keys.map(toHex).filter((key) => toHex(records.get(key)!) !== toHex(original.get(key)!));
+    keys.map((key) => key.toHex()).filter((key) => records.get(key)!.toHex() !== original.get(key)!.toHex());
   return { store: createMemoryStore(records), differing };
 }
 
 function standingOf(node: HeaderNode): string {
   const { justified, settled, schedule } = finality.standing(node);
-  const keys = [schedule.inForce, schedule.decreed].map(({ miners }) => miners.map(({ key }) => toHex(key)));
+  const keys = [schedule.inForce, schedule.decreed].map(({ miners }) => miners.map(({ key }) => key.toHex()));
   return JSON.stringify([justified, settled, schedule.sinceHeight, keys]);
 }
 
@@ -121,7 +121,7 @@ describe('a start', () => {
 
   it('archives a folder that has no archive, although interrupted after every write', async () => {
     const records = new Map([...fullRecords].filter(([key]) => !/^1[89]/.test(key)));
-    for (const key of archiveKeys()) records.delete(toHex(key));
+    for (const key of archiveKeys()) records.delete(key.toHex());
     const store = createMemoryStore(records);
     const killed: Store = {
       ...store,
@@ -182,7 +182,7 @@ it('waits for space if the disk fills up while a segment is archived', async () 
     ...disk,
     close: async () => {},
     async write(ops, options) {
-      if (failures.length > 0 && toHex(ops[0]!.key) === toHex(segmentKey(64))) throw failures.pop();
+      if (failures.length > 0 && ops[0]!.key.toHex() === segmentKey(64).toHex()) throw failures.pop();
       await disk.write(ops, options);
     },
   };
@@ -306,7 +306,7 @@ describe('the scrub', () => {
     const checkSignature = vi.spyOn(rules.verifier, 'verify');
     onTestFinished(() => checkSignature.mockRestore());
     checkSignature.mockImplementation((_key, message) => {
-      const height = heightsByMessage.get(toHex(message));
+      const height = heightsByMessage.get(message.toHex());
       if (height !== undefined) executed.add(height);
       return true;
     });
@@ -335,7 +335,7 @@ describe('the scrub', () => {
     expect((await scrub(node, [])).repaired).toEqual([false]);
     const found = await scrub(node, [async () => Uint8Array.of(1), serving(peer)]);
     expect(found).toMatchObject({ repaired: [true], bodies: [{ what: 'block', height: 100 }] });
-    expect(differing()).toEqual([toHex(block(100))]);
+    expect(differing()).toEqual([block(100).toHex()]);
   });
 
   it('indexes the receipts that a light node fetches again', async () => {

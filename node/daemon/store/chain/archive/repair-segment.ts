@@ -7,7 +7,6 @@ import { decode, encode } from '../../../../chain/protocol/codec.ts';
 import { HeadersAnswer, HeadersRequest, MAX_HEADERS } from '../../../../chain/protocol/wire.ts';
 import type { Store, StoreOp } from '../../../../platform/storage/interface.ts';
 import { headerKey } from '../../../../platform/storage/layout.ts';
-import { toHex } from '../../../../platform/util/bytes.ts';
 import type { PeerRequest } from '../peer-requests.ts';
 import type { Damage } from '../stored-records.ts';
 import { type Archive, isUnavailable } from './archive.ts';
@@ -56,7 +55,7 @@ export function checkSegment(store: Store, end: number): Damage | null {
   return {
     what: 'header',
     height: bad.height,
-    hash: toHex(bad.id),
+    hash: bad.id.toHex(),
     reason: 'it or its index entry is missing or corrupt',
   };
 }

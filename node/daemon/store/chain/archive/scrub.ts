@@ -1,7 +1,6 @@
 /** Weekly, throttled scrub: reads the records that start-up skips and triggers the repair of corrupt ones. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from '../../../../platform/log/logger.ts';
-import { toHex } from '../../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../../platform/util/errors.ts';
 import type { ChainStore } from '../chain-store.ts';
 import type { PeerRequest } from '../peer-requests.ts';
@@ -134,7 +133,7 @@ async function checkBody(store: ChainStore, { height, id }: BlockRef): Promise<D
   };
   return (['block', 'receipts'] as const).flatMap((what) => {
     const reason = reasons[what];
-    return reason === null ? [] : [{ what, height, hash: toHex(id), reason }];
+    return reason === null ? [] : [{ what, height, hash: id.toHex(), reason }];
   });
 }
 

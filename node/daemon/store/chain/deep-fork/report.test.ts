@@ -7,7 +7,6 @@ import { violation } from '../../../../chain/market/violation.ts';
 import { encode, transactionIdHex } from '../../../../chain/protocol/codec.ts';
 import { Transaction } from '../../../../chain/protocol/types.ts';
 import { scratchFile } from '../../../../platform/files/testing/scratch.ts';
-import { toHex } from '../../../../platform/util/bytes.ts';
 import { startWritingNode } from '../../../api/testing/writing-node.ts';
 import { reportAbandoned } from './report.ts';
 
@@ -41,7 +40,7 @@ it('writes transactions.csv and readings.csv of an abandoned branch', async () =
       step: '0',
     },
     ...{ outcome: 'dropped', reason: 'TX_WINDOW_CLOSED' },
-    transaction: toHex(encode(Transaction, left.sign(first))),
+    transaction: encode(Transaction, left.sign(first)).toHex(),
   });
   expect(readRows('readings.csv')).toEqual([
     {

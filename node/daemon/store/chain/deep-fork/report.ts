@@ -18,7 +18,7 @@ import {
 import { type CsvCell, csvText } from '../../../../platform/files/csv-output.ts';
 import { createFolder } from '../../../../platform/files/folder-watch.ts';
 import { nullIfDamaged } from '../../../../platform/storage/store-errors.ts';
-import { equalBytes, toHex } from '../../../../platform/util/bytes.ts';
+import { equalBytes } from '../../../../platform/util/bytes.ts';
 import { type BlockRef, readSignedHeader, SEGMENT_LENGTH } from '../archive/records.ts';
 import type { ChainStore } from '../chain-store.ts';
 import { TERMS } from '../index/terms.ts';
@@ -45,7 +45,7 @@ export async function reportAbandoned(
   branch: AbandonedBranch,
 ): Promise<AbandonedSummary> {
   const { chain, store } = parts;
-  const folder = join(parts.dir, `${iso(branch.atMs).slice(0, 10)}-${toHex(branch.tipId).slice(-8)}`);
+  const folder = join(parts.dir, `${iso(branch.atMs).slice(0, 10)}-${branch.tipId.toHex().slice(-8)}`);
   createFolder(folder, { mode: 0o700 });
   const transactions = openFresh(join(folder, 'transactions.csv'));
   const readings = openFresh(join(folder, 'readings.csv'));
@@ -134,12 +134,12 @@ async function resubmit(
 
   const outcome = refusal === null ? ['resubmitted', null] : ['dropped', refusal.code];
   return [
-    toHex(id),
+    id.toHex(),
     kind,
     senderNameOf(body),
     body.step,
     ...outcome,
-    toHex(encode(Transaction, transaction)),
+    encode(Transaction, transaction).toHex(),
   ];
 }
 

@@ -269,7 +269,8 @@ function measure(world: World): MarketMeasures {
   const rest = prosumers.map((prosumer) => ({ ...prosumer }));
   let welfare = 0;
   for (const { seller, buyer, energyWh, priceMicroEurPerKwh: price } of chain.values()) {
-    const [ask, bid] = [rest[seller]!, rest[buyer]!];
+    const ask = rest[seller]!;
+    const bid = rest[buyer]!;
     const fee = ask.zone === bid.zone ? 0 : 2 * LEG_FEE;
     if (ask.side !== ASK || bid.side !== BID) throw new Error('a member traded on the wrong side');
     if (price < ask.limitMicroEurPerKwh || price + fee > bid.limitMicroEurPerKwh)

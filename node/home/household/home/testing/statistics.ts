@@ -11,7 +11,8 @@ export const deviation = (values: readonly number[]): number => {
 };
 
 export function correlation(a: readonly number[], b: readonly number[]): number {
-  const [ma, mb] = [mean(a), mean(b)];
+  const ma = mean(a);
+  const mb = mean(b);
   return mean(a.map((value, i) => (value - ma) * (b[i]! - mb))) / (deviation(a) * deviation(b));
 }
 

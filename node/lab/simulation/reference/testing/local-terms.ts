@@ -1,6 +1,5 @@
 /** Local terms for random policies, at and beyond the limits of their ranges. */
 import { type Genesis, Policy } from '../../../../chain/protocol/types.ts';
-import { toHex } from '../../../../platform/util/bytes.ts';
 import { createRng } from '../../../../platform/util/rng.ts';
 import { withRandomLocalTerms } from '../../engine/local-terms.ts';
 import { chance, pick } from './genesis.ts';
@@ -23,7 +22,7 @@ const INVALID_CALENDARS = [
 
 /** Seeded by the policy, so the caller's random stream is unaffected. */
 export function withLocalTerms({ params }: Genesis, plain: Policy, edgePercent = 0): Policy {
-  const rng = createRng(BigInt(`0x${toHex(Policy.hashTreeRoot(plain))}`));
+  const rng = createRng(BigInt(`0x${Policy.hashTreeRoot(plain).toHex()}`));
   const policy = withRandomLocalTerms(rng, plain, params.calendarStartMs);
   const { local } = policy.tariff;
   if (local === undefined || policy === plain || !chance(rng, edgePercent)) return policy;

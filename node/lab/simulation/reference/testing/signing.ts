@@ -4,7 +4,6 @@ import { NETWORK_OPERATOR } from '../../../../chain/protocol/accounts.ts';
 import { kindOf, payloadOf } from '../../../../chain/protocol/codec.ts';
 import { type Signer, transactionMessage } from '../../../../chain/protocol/signing.ts';
 import type { Genesis, Transaction, TransactionBody } from '../../../../chain/protocol/types.ts';
-import { toHex } from '../../../../platform/util/bytes.ts';
 import { currentAuthorities } from '../authority-rules.ts';
 import type { ReferenceState } from '../state.ts';
 import { latecomerMeters, latecomerSigners } from './admin-traffic.ts';
@@ -15,7 +14,7 @@ const signers = new Map<string, Signer>(
   [
     ...[...first(accountSigner), ...first(meterSigner), ...first(oracleSigner)],
     ...[...latecomerSigners, ...latecomerMeters, ...regulatorSigners, feederSigner],
-  ].map((signer) => [toHex(signer.publicKey), signer]),
+  ].map((signer) => [signer.publicKey.toHex(), signer]),
 );
 
 /** The keys that must sign, in order. For regulators, the last ones are used. */
@@ -54,7 +53,7 @@ export function signedTransaction(
   state: ReferenceState,
   body: TransactionBody,
 ): Transaction | null {
-  const found = keysOf(genesis, state, body).map((key) => signers.get(toHex(key ?? new Uint8Array(0))));
+  const found = keysOf(genesis, state, body).map((key) => signers.get((key ?? new Uint8Array(0)).toHex()));
   if (found.includes(undefined)) return null;
   const message = transactionMessage(state.genesisRoot, body);
   return { body, signatures: found.map((signer) => signer!.sign(message)) };

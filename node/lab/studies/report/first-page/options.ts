@@ -11,7 +11,8 @@ function paybackText({ say, range, number, tenths }: Writer, variant: FirstPageV
   if (variant.investment === 0) return say('atOnce');
   const known = variant.paybackYears.filter((years) => years !== null);
   if (known.length === 0) return say('never');
-  const [least, most] = [Math.min(...known), Math.max(...known)];
+  const least = Math.min(...known);
+  const most = Math.max(...known);
   const years = range([least, most], tenths);
   const text = say(known.length === 1 ? 'atBest' : 'years', { years });
   const { lifetimeYears } = variant;

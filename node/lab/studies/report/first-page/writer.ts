@@ -27,7 +27,8 @@ export const scaled = ([a, b]: Range, scale: (value: number) => number): Range =
 export function createWriter(page: FirstPage, language: Language) {
   const speaker = createTranslator(WORDS[language], page.currency);
   const range = (values: Range, text: (value: number) => string): string => {
-    const [low, high] = [text(Math.min(...values)), text(Math.max(...values))];
+    const low = text(Math.min(...values));
+    const high = text(Math.max(...values));
     return low === high ? low : speaker.say('range', { low, high });
   };
   const oneDecimal = new Intl.NumberFormat(WORDS[language].locale, { minimumFractionDigits: 1 });

@@ -26,7 +26,8 @@ import { type BankOrder, findMovements, type Movement, readOrders, writeStatemen
 import { checkBankFiles, writeBankFiles } from './bank-folder.ts';
 import { buildTotals, checkNextClose, isMemberIn, tryOldBooks, tryReusedName } from './slips.ts';
 
-const [UNLISTED_IBAN, STRANGER_IBAN] = ['AT209999900000000004', 'AT869999900000000077'];
+const UNLISTED_IBAN = 'AT209999900000000004';
+const STRANGER_IBAN = 'AT869999900000000077';
 
 export class Year {
   private today = '2027-02-01';
@@ -112,10 +113,8 @@ export class Year {
     const entries = [...this.ledger.entries.values()];
     const behind = (some: EntryState[]) =>
       new Set(some.flatMap(({ text }) => findMovements(this.movements, text)));
-    const [waiting, done] = [
-      behind(entries.filter(isInSuspense)),
-      behind(entries.filter((entry) => !isInSuspense(entry))),
-    ];
+    const waiting = behind(entries.filter(isInSuspense));
+    const done = behind(entries.filter((entry) => !isInSuspense(entry)));
     return [...this.read].filter((movement) => done.has(movement) || !waiting.has(movement));
   }
 
@@ -173,10 +172,8 @@ export class Year {
     this.writtenOff.set(member, (this.writtenOff.get(member) ?? 0) + cents);
     this.pay((draft) => writeOff(draft, { member, cents, reason: 'unpaid' }));
 
-    const [date, purpose] = [
-      addDays(this.today, 1 + this.draw(60)),
-      account.documents.at(-1)!.invoice.number,
-    ];
+    const date = addDays(this.today, 1 + this.draw(60));
+    const purpose = account.documents.at(-1)!.invoice.number;
     if (this.draw(2) === 0) this.movements.push({ date, member, cents, iban, purpose });
   }
 

@@ -1,6 +1,6 @@
 /** Whether a proof is of the item that was asked for. A faulty node can answer with a valid proof of another. */
 import type { ProvenFact } from '../../../../chain/protocol/proof-check.ts';
-import { toHex } from '../../../../platform/util/bytes.ts';
+import { toHex } from '../../../../platform/util/hex.ts';
 
 /** Accounts are numbers here, and the state is that after the block at `height`. */
 export type AskedItem =

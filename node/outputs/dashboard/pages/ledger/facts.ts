@@ -8,7 +8,7 @@ import { kindOf } from '../../../../chain/protocol/codec.ts';
 import type { ProvenFact } from '../../../../chain/protocol/proof-check.ts';
 import { METERINGS, SUBSTITUTED, TRADE_KINDS } from '../../../../chain/protocol/receipts.ts';
 import { type JsonValue, jsonOf } from '../../../../daemon/rpc/codec.ts';
-import { toHex } from '../../../../platform/util/bytes.ts';
+import { toHex } from '../../../../platform/util/hex.ts';
 
 export type Facts = Readonly<Record<string, JsonValue>>;
 

@@ -9,7 +9,7 @@ import {
 } from '../../../../chain/protocol/proof-check.ts';
 import { proofTextOf } from '../../../../daemon/rpc/proof-text.ts';
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
-import { toHex } from '../../../../platform/util/bytes.ts';
+import { toHex } from '../../../../platform/util/hex.ts';
 import { messages } from '../../messages.ts';
 import { type AskedItem, isAskedItem } from './asked-item.ts';
 import { type Facts, factsOf } from './facts.ts';

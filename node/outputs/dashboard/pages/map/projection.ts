@@ -44,8 +44,10 @@ export function projectionOf(members: readonly Located[]): Projection {
   const all = members.map(coordinatesOf);
   const turin = centredOn(TURIN_CENTRE, TURIN_SCALE, true);
   if (all.map(turin.place).every(({ x, y }) => x >= 0 && x <= WIDTH && y >= 0 && y <= HEIGHT)) return turin;
-  const [longitudes, latitudes] = [all.map(([x]) => x), all.map(([, y]) => y)];
-  const [east, south] = [Math.max(...longitudes), Math.min(...latitudes)];
+  const longitudes = all.map(([x]) => x);
+  const latitudes = all.map(([, y]) => y);
+  const east = Math.max(...longitudes);
+  const south = Math.min(...latitudes);
   const centre = [(Math.min(...longitudes) + east) / 2, (south + Math.max(...latitudes)) / 2] as const;
   const corner = centredOn(centre, 1).place([east, south]);
   const scaleFor = (size: number, edge: number) => (size / 2 - MARGIN) / (edge - size / 2);

@@ -155,7 +155,8 @@ function Branch({
   const line = `M${x},${findY(grid, tipHeight)}V${bottom}H${findX(grid, parent?.lane ?? lane)}`;
 
   const drawRow = (row: Row) => {
-    const [high, low] = [Math.min(row.high, tipHeight), Math.max(row.low, lowest)];
+    const high = Math.min(row.high, tipHeight);
+    const low = Math.max(row.low, lowest);
     if (high < low) return null;
 
     const block = high === low ? blocks.find(({ height }) => height === high) : undefined;

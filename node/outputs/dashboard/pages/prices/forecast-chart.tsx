@@ -141,7 +141,8 @@ function Picture(given: {
 /** The paid or predicted price plus the levy, in the steps that have one. */
 function traceLevies(rows: readonly Row[], levies: Levies): Series['points'] {
   return rows.map(({ step, calendarMs, paid, predicted }) => {
-    const [base, levy] = [paid ?? predicted, readImportLevy(levies, step)];
+    const base = paid ?? predicted;
+    const levy = readImportLevy(levies, step);
     return { x: calendarMs, y: base === null || levy === 0 ? null : base + levy };
   });
 }
