@@ -1,11 +1,14 @@
 /** Chooses a scenario's testnet and clock. What cannot run is refused before anything is written. */
-import { resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { readManifest } from '../../node/inputs/community/manifest-file.ts';
+import { findBuild } from '../../node/platform/files/node-script.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
+import { VERSION } from '../../node/platform/util/version.ts';
+import { type Build, prepareBuild, requireFit } from '../launcher/builds.ts';
 import type { StartOptions } from '../launcher/launcher.ts';
 import { currentTestnet } from '../launcher/locate.ts';
 import { readPacedMark } from '../launcher/paced-mark.ts';
-import { runningNodes, type Testnet } from '../launcher/state.ts';
+import { runningNodes, type Testnet, writeChosenBuild } from '../launcher/state.ts';
 import { type Opened, openTestnet } from '../launcher/up.ts';
 import { BACKDATE_MS, type Pacing } from '../network/clock/clock.ts';
 import { listRunning } from '../network/parts.ts';
@@ -16,7 +19,7 @@ import { checkNewTestnet, checkNodes, type Plan } from './storm/plan.ts';
 
 export interface ChaosOptions
   extends StormOptions,
-    Pick<ChaosContext, 'seed' | 'minutes' | 'kills' | 'quick'> {
+    Pick<ChaosContext, 'seed' | 'minutes' | 'kills' | 'quick' | 'fromBuild'> {
   /** A running testnet here is reused and left running; otherwise one is created here, or in a new folder. */
   dir: string | undefined;
   /** The size of a new testnet; default: that of the plan, or of the preset. */
@@ -46,9 +49,12 @@ export function isCurrentTestnetRunning(): boolean {
   return findRunning(currentTestnet(), readIntactManifest) !== null;
 }
 
-function chooseClock({ name, pacing }: Scenario, { clock, plan, dir }: ChaosOptions): Plan['clock'] {
+function chooseClock({ name, pacing }: Scenario, options: ChaosOptions): Plan['clock'] {
+  const { clock, plan, dir, fromBuild } = options;
   if (pacing === 'never' && clock === 'paced')
     throw usageError(`${name} runs only in real time`, 'omit --paced');
+
+  if (fromBuild !== undefined && fromBuild.version !== VERSION) return clock ?? 'real-time';
 
   // A paced genesis lies in the past, and the user may resume a folder of their own.
   return clock ?? plan?.clock ?? (pacing === undefined && dir === undefined ? 'paced' : 'real-time');
@@ -71,13 +77,33 @@ function adoptTestnet(testnet: Testnet, options: ChaosOptions): Setup {
     );
   }
 
+  if (options.fromBuild !== undefined) {
+    throw usageError(
+      `the testnet in ${testnet.dir} is running, so it cannot begin on another build`,
+      'omit --from-build, or choose a new --dir',
+    );
+  }
+
   const names = listRunning(testnet).map(({ name }) => name);
   if (plan) checkNodes(plan, names);
   return { testnet, opened: null, pacing: null, options };
 }
 
+/** Checks and rebuilds the build that an upgrade begins on. Throws USAGE, BUILD_MISSING. */
+async function prepareFirstBuild(build: Build, clock: Plan['clock'], print: Print): Promise<void> {
+  if (build.root === dirname(findBuild())) {
+    throw usageError(
+      `--from-build names this build, in ${build.root}`,
+      'name another checkout or installed package, or omit it',
+    );
+  }
+
+  requireFit(build, { isPaced: clock !== 'real-time', isSingleProcess: clock === 'single-process' });
+  await prepareBuild(build, print);
+}
+
 async function createTestnet(scenario: Scenario, options: ChaosOptions, print: Print): Promise<Setup> {
-  const { dir, plan, writes = true } = options;
+  const { dir, plan, fromBuild, writes = true } = options;
   if (plan) checkNewTestnet(plan, options);
 
   const clock = chooseClock(scenario, options);
@@ -99,9 +125,12 @@ async function createTestnet(scenario: Scenario, options: ChaosOptions, print: P
     print('To replay it there, start that testnet and add --dir DIR --writes');
   }
 
+  if (fromBuild) await prepareFirstBuild(fromBuild, clock, print);
+
   const pacing =
     clock === 'real-time' ? null : { speed: Infinity, singleProcess: clock === 'single-process' };
   const opened = await openTestnet({ ...description, ...pacing, dir, backdateMs: BACKDATE_MS, fresh: true });
+  if (fromBuild) for (const name of names) writeChosenBuild(opened.testnet.dir, name, fromBuild.root);
   return { testnet: opened.testnet, opened, pacing, options: { ...options, clock, writes } };
 }
 

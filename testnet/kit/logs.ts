@@ -31,7 +31,7 @@ export function watchFailures(waits: Waits, dir: string, onFailure: () => void):
   return {
     advance: (goal) => waits.advance(goal).catch(fail),
     save: (target) => waits.save(target).catch(fail),
-    start: (name) => waits.start(name).catch(fail),
+    start: (name: string, options?: Parameters<Waits['start']>[1]) => waits.start(name, options).catch(fail),
     async check(options?: Parameters<Waits['check']>[0]) {
       const verdict = await waits.check(options).catch(fail);
       if (verdict.status === 'passed') return verdict;

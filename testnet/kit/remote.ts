@@ -6,9 +6,10 @@ import * as z from 'zod';
 import { nodeFolder, readManifestAs } from '../../node/inputs/community/folder.ts';
 import { readRunningFile, readToken } from '../../node/inputs/config/running-file.ts';
 import type { Subscription } from '../../node/library/client.ts';
-import { nodeScriptPath } from '../../node/platform/files/node-script.ts';
+import { findBuild, nodeScriptPath } from '../../node/platform/files/node-script.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
+import { refreshBuild } from '../launcher/refresh-build.ts';
 import type { Testnet, TestnetNode, TestnetOptions } from './interface.ts';
 import {
   type Launched,
@@ -19,7 +20,6 @@ import {
   rebuildError,
 } from './messages.ts';
 import { findNode, type NamedNode } from './names.ts';
-import { refreshBuild } from './refresh-build.ts';
 
 /** How many arguments each method takes. A runner's hook passes its own, as in `afterAll(net.heal)`. */
 const ARGUMENTS: Record<Exclude<NetMethod, 'close'>, number> = {
@@ -36,7 +36,7 @@ const ARGUMENTS: Record<Exclude<NetMethod, 'close'>, number> = {
   kill: 1,
   stop: 1,
   corrupt: 2,
-  start: 1,
+  start: 2,
   pause: 1,
   resume: 1,
   skew: 2,
@@ -182,7 +182,7 @@ function detachSignal(options: TestnetOptions): { sent: unknown; signal?: AbortS
 
 export async function startRemote(options: TestnetOptions): Promise<Testnet> {
   const { sent, signal } = detachSignal(options);
-  await refreshBuild();
+  await refreshBuild(dirname(findBuild()));
   signal?.throwIfAborted();
 
   const owner = startOwner(signal);

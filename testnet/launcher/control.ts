@@ -5,7 +5,7 @@ import { callOf, type RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 import { mapPool } from '../../node/daemon/rpc/concurrency.ts';
 import { listStopped } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { METERS, nodeFolder, processFolder } from '../../node/inputs/community/folder.ts';
-import { portsOf } from '../../node/inputs/community/manifest.ts';
+import { type ManifestNode, portsOf } from '../../node/inputs/community/manifest.ts';
 import { readRunningFile, readToken } from '../../node/inputs/config/running-file.ts';
 import { requireFolder } from '../../node/platform/files/folder-watch.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
@@ -26,6 +26,7 @@ import {
 } from './processes.ts';
 import {
   faultsPath,
+  forgetChosenBuilds,
   forgetNodeProcess,
   forgetSupervisor,
   livingSupervisor,
@@ -165,24 +166,29 @@ async function startBySupervisor(testnet: Testnet, name: string, options: StartO
   });
 }
 
+/** Finds a node that can be started. Throws NODE_UNKNOWN, NODE_RUNNING, NODE_NOT_RUNNING. */
+export function requireStoppedNode(testnet: Testnet, name: string): ManifestNode {
+  requireSupervisorIfPaced(testnet.dir);
+  const node = requireNode(testnet, name);
+  if (!runningNodes(testnet.dir, testnet.manifest).has(name)) return node;
+
+  throw new WattmeshError({
+    code: 'NODE_RUNNING',
+    message: `node ${name} is already running`,
+    remedy: `to restart it, first stop it: wattmesh testnet kill ${name}`,
+    details: { node: name },
+  });
+}
+
 /** Restarts a stopped node with the same identity. Throws NODE_UNKNOWN, NODE_RUNNING, PORT_BUSY, NODE_CRASHED. */
 export async function startStoppedNode(
   testnet: Testnet,
   name: string,
   options: StartOptions,
 ): Promise<string> {
-  requireSupervisorIfPaced(testnet.dir);
   if (name === METERS) return startStoppedMeters(testnet, options);
-  const node = requireNode(testnet, name);
-  if (runningNodes(testnet.dir, testnet.manifest).has(name)) {
-    throw new WattmeshError({
-      code: 'NODE_RUNNING',
-      message: `node ${name} is already running`,
-      remedy: 'see all nodes: wattmesh testnet status',
-      details: { node: name },
-    });
-  }
 
+  const node = requireStoppedNode(testnet, name);
   if (!options.bound && livingSupervisor(testnet.dir) !== null) {
     return startBySupervisor(testnet, name, options);
   }
@@ -222,6 +228,8 @@ async function requestMeters(testnet: Testnet, options: StartOptions): Promise<P
 /** Restarts the meter simulator; returns its output folder. */
 async function startStoppedMeters(testnet: Testnet, options: StartOptions): Promise<string> {
   const { dir, manifest } = testnet;
+  requireSupervisorIfPaced(dir);
+
   const isRequested = !options.bound && livingSupervisor(dir) !== null;
   const meters = await (isRequested ? requestMeters : startMeters)(testnet, options);
 
@@ -290,7 +298,10 @@ export async function stopTestnet(
 
   requireFolder(dir);
   rmSync(faultsPath(dir), { force: true });
-  if (!keepsSupervisor) forgetSupervisor(dir);
+  if (!keepsSupervisor) {
+    forgetSupervisor(dir);
+    forgetChosenBuilds(testnet);
+  }
 
   // If nothing was running, other programs may be using the ports by now.
   const ports =

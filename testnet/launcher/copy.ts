@@ -26,7 +26,7 @@ import { faultsPath, findTestnet, type Testnet } from './state.ts';
 
 /** Files that describe the original's processes. */
 const PROCESS_STATE =
-  /^(?:(?:testnet|process|running|paced)\.json|process-.*\.lock|token|(?:start|clock)-requests|slots)$/;
+  /^(?:(?:testnet|process|running|paced|build)\.json|process-.*\.lock|token|(?:start|clock)-requests|slots)$/;
 
 /** What a node that is shown on its own reads from the folders of the others. */
 const ALWAYS_COPIED = /\.json$|^decisions\.jsonl$/;

@@ -5,6 +5,7 @@ import { callOf, clientOf, type RpcCall } from '../../node/daemon/rpc/client-poo
 import type { Result } from '../../node/daemon/rpc/schema/methods.ts';
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import { hasCode } from '../../node/platform/util/errors.ts';
+import { formatBuild } from '../../node/platform/util/version.ts';
 
 export interface NodeView {
   name: string;
@@ -26,6 +27,8 @@ export interface NodeView {
     blocksMined: number;
     blocksStale: number;
     reorgs: number;
+    /** Its version and build id, such as `1.2.0+9f8e7d6c`. */
+    build: string;
   } | null;
 }
 
@@ -75,6 +78,7 @@ async function viewNode(address: NodeAddress): Promise<NodeView & { info: Result
       { method: 'chain_getInfo' },
       { method: 'net_peers' },
       { method: 'mining_getInfo' },
+      { method: 'node_info' },
     ]);
     const info = unwrapOutcome(answers[0]);
     const peers = unwrapOutcome(answers[1]);
@@ -89,6 +93,7 @@ async function viewNode(address: NodeAddress): Promise<NodeView & { info: Result
       blocksMined: mining.blocksMined,
       blocksStale: mining.blocksStale,
       reorgs: info.reorgs,
+      build: formatBuild(unwrapOutcome(answers[3])),
     };
     return { name: address.name, peers, seat: mining.member, up, info };
   } catch (error) {

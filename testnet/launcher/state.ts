@@ -40,7 +40,13 @@ const TestnetState = z.object({
 export type TestnetState = z.infer<typeof TestnetState>;
 
 /** `process.json` in a node's data folder: the process that was started last. */
-const NodeProcess = z.object({ ...Process.shape, slot: z.string().optional(), startedMs: z.int() });
+const NodeProcess = z.object({
+  ...Process.shape,
+  slot: z.string().optional(),
+  startedMs: z.int(),
+  /** The program of a node's own process. It is only compared, and never run from here. */
+  script: z.string().optional(),
+});
 export type NodeProcess = z.infer<typeof NodeProcess>;
 
 /** Watches a testnet's folder, which also counts as gone once it has been emptied. Returns the function that ends this. */
@@ -95,6 +101,29 @@ export function writeNodeProcess(dir: string, name: string, record: NodeProcess)
 export function forgetNodeProcess(dir: string, name: string): void {
   requireFolder(dir);
   rmSync(processPath(dir, name), { force: true });
+}
+
+/** `build.json` in a node's data folder: the checkout or package that it runs from, until the testnet stops. */
+const ChosenBuild = z.object({ root: z.string(), folder: z.object({ inode: z.string() }) });
+
+const chosenBuildPath = (dir: string, name: string): string => join(processFolder(dir, name), 'build.json');
+
+/** The root folder of the build that was chosen for a node; null if it runs that of whoever starts it. */
+export function readChosenBuild(dir: string, name: string): string | null {
+  const chosen = readRecord(dir, chosenBuildPath(dir, name), ChosenBuild);
+
+  // A folder that was unpacked at the original's path is still a copy, and must not name code to run.
+  return chosen?.folder.inode === identifyFolder(dir).inode ? chosen.root : null;
+}
+
+export function writeChosenBuild(dir: string, name: string, root: string | null): void {
+  requireFolder(dir);
+  if (root === null) rmSync(chosenBuildPath(dir, name), { force: true });
+  else writeRecord(dir, chosenBuildPath(dir, name), { root });
+}
+
+export function forgetChosenBuilds({ dir, manifest }: Testnet): void {
+  for (const { name } of manifest.nodes) writeChosenBuild(dir, name, null);
 }
 
 /** The running processes of a testnet, by node. */

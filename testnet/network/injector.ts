@@ -13,9 +13,10 @@ import {
 } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { METERS, processFolder } from '../../node/inputs/community/folder.ts';
 import { hasCode, WattmeshError } from '../../node/platform/util/errors.ts';
-import { adminCall, killNode, notRunningError, shutDownNode, startStoppedNode } from '../launcher/control.ts';
+import { adminCall, killNode, notRunningError, shutDownNode } from '../launcher/control.ts';
 import { runningMeters } from '../launcher/meters.ts';
 import type { ProcessRecord } from '../launcher/processes.ts';
+import { restartNode } from '../launcher/restart.ts';
 import { runningNodes, type Testnet } from '../launcher/state.ts';
 import { STOP_GRACE_MS } from '../launcher/up.ts';
 import { corruptFiles, type Flip, moveDatabaseAway } from './corrupt.ts';
@@ -29,13 +30,20 @@ const PORT_LIMIT_MS = 5000;
 const ANSWER_LIMIT_MS = 120_000;
 const RETRY_MS = 250;
 
+interface StartChoices {
+  /** Moves away a database that the node reports as unusable. */
+  resync?: boolean;
+  /** The checkout or package that the node runs from, until the testnet stops. */
+  build?: string | undefined;
+}
+
 /** Names are the nodes' own; `kill` and `start` also take `meters`. Throws NODE_NOT_RUNNING, NODE_RUNNING, NODE_SHARED. */
 export interface Injector {
   kill(name: string): Promise<ProcessRecord>;
   /** Shuts a node down cleanly. */
   stop(name: string): Promise<void>;
-  /** Returns its address. With `resync`, a database that the node reports as unusable is moved away. */
-  start(name: string, options?: { resync: boolean }): Promise<string>;
+  /** Lifts the automatic bans of the node, and returns its address. */
+  start(name: string, choices?: StartChoices): Promise<string>;
   pause(name: string): Promise<void>;
   resume(name: string): Promise<void>;
   /** Stops the node if it runs, and flips bits of its database. */
@@ -134,7 +142,7 @@ async function stopNode(state: State, name: string): Promise<void> {
   await shutDownNode(state.testnet, name, STOP_GRACE_MS);
 }
 
-async function startNode(state: State, name: string, resync: boolean): Promise<string> {
+async function startNode(state: State, name: string, { resync, build }: StartChoices = {}): Promise<string> {
   const { testnet } = state;
   const report = await prepareReport(state);
   const folder = processFolder(testnet.dir, name);
@@ -146,7 +154,7 @@ async function startNode(state: State, name: string, resync: boolean): Promise<s
 
   const cutOff = faults.listCutOff(testnet);
   const launch = (): Promise<string> =>
-    retry(state, 'PORT_BUSY', () => startStoppedNode(testnet, name, state.start));
+    retry(state, 'PORT_BUSY', () => restartNode(testnet, name, state.start, build));
   const url = await launch().catch(async (error: unknown) => {
     const isDamaged =
       error instanceof WattmeshError && String(error.details.logLines).includes('STORE_DAMAGED');
@@ -199,7 +207,7 @@ function createProcessFaults(
       await stopNode(state, node);
       report({ fault: 'stop', text: `stop ${node}`, node, action: 'stop' });
     },
-    start: (node, options) => startNode(state, node, options?.resync ?? false),
+    start: (node, choices) => startNode(state, node, choices),
     async pause(node) {
       const report = await prepareReport(state);
       const wasRunning = listRunning(testnet).some(({ name }) => name === node);

@@ -71,6 +71,7 @@ function listAnswers({ height: tip, finalHeight, branch, isMining }: ScriptedNod
     lab_getNodes: () => ({ groups: [] }),
     market_getStep: ({ step }: { step: number }) => ({ settled: tip >= 24 + 6 * step }),
     mining_getInfo: () => ({ enabled: isMining }),
+    net_bans: () => [],
     prosumer_list: () => ({ items: [] }),
     tx_getOutbox: () => ({ items: [], nextAfter: null, asOf: { height: tip } }),
     tx_getPending: () => ({ items: [] }),

@@ -53,6 +53,8 @@ export interface NodeAccess {
   readonly config: NodeConfig;
   readonly dataDir: string;
   readonly version: string;
+  /** Absent: the node does not run from its bundle. */
+  readonly build?: string | undefined;
   readonly startedMs: number;
   readonly nowMs: () => number;
   /** Absent: chain time is the system's. */

@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { readJsonFile } from '../../inputs/config/json-file.ts';
+import { BUILD_ID } from '../../platform/files/build-id.ts';
 import { isDiskFull } from '../../platform/files/no-space.ts';
 import { buildLinkPolicy, type LinkRule } from '../../platform/p2p/faults/link-rules.ts';
 import type { Network } from '../../platform/p2p/interface.ts';
@@ -102,6 +103,7 @@ export function createAccess(node: LiveNode, parts: Served, startedMs: number): 
     config: withMember(config, node.member.services),
     dataDir: folder.root,
     version: VERSION,
+    build: BUILD_ID,
     startedMs,
     bugs: node.assembly.bugs,
     nowMs: chainClock.wallMs,

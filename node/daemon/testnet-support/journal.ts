@@ -8,6 +8,7 @@ import { KINDS } from '../../chain/protocol/kinds.ts';
 import type { TransactionKind } from '../../chain/protocol/types.ts';
 import type { PolicyResult } from '../../home/analytics/kpi/policy.ts';
 import { appendFileAtomic } from '../../platform/files/atomic-write.ts';
+import { BUILD_ID } from '../../platform/files/build-id.ts';
 import { parseJsonLines } from '../../platform/files/json-lines.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import { chainClock } from '../../platform/time/clock.ts';
@@ -70,6 +71,7 @@ export type JournalEntry =
       event: 'started';
       atMs: number;
       version?: string;
+      build?: string | undefined;
       recordsIntents?: boolean;
       isAfterSave?: boolean;
       realMs?: number;
@@ -200,6 +202,7 @@ export function openJournal(
     event: 'started',
     atMs: startedMs,
     version: VERSION,
+    build: BUILD_ID,
     recordsIntents: true,
     realMs: readRealMs(),
     ...(isAfterSave && { isAfterSave }),

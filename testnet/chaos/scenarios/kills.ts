@@ -1,4 +1,9 @@
 /** Scenarios that kill and restart processes. */
+import { dirname } from 'node:path';
+import { findBuild } from '../../../node/platform/files/node-script.ts';
+import { listNames } from '../../../node/platform/util/list-names.ts';
+import { formatBuild } from '../../../node/platform/util/version.ts';
+import type { ScenarioNet } from '../../kit/interface.ts';
 import { quantile } from '../calibrate.ts';
 import { type ChaosContext, draw, type Scenario } from '../scenario.ts';
 import { countMiners, countSpareMiners, TWO_FULL_NODES, TWO_MINERS } from '../sizes.ts';
@@ -7,6 +12,8 @@ import { countMiners, countSpareMiners, TWO_FULL_NODES, TWO_MINERS } from '../si
 const BACK_P95_MS = 15_000;
 const BACK_MAX_MS = 60_000;
 const MAX_DOWN = 3;
+/** Blocks that an upgrade waits for after each node. */
+const MIXED_BLOCKS = 4;
 
 /** Waits for restarted nodes at the tip, and records their times since `startMs`. Returns the times of the wait alone. */
 async function timeReturn(
@@ -77,17 +84,58 @@ export const killNineOfTen: Scenario = {
   },
 };
 
-/** Graceful restart of each node in turn, as in an upgrade. */
+/** Restarts a node on this build. Returns the builds that it reports before and after. */
+async function upgradeNode(net: ScenarioNet, name: string): Promise<{ from: string; to: string }> {
+  const askBuild = async (): Promise<string> => formatBuild(await net.node(name).call('node_info'));
+
+  const from = await askBuild();
+  await net.stop(name);
+  await net.start(name, { build: dirname(findBuild()) });
+  return { from, to: await askBuild() };
+}
+
+async function upgradeEach(net: ScenarioNet, context: ChaosContext): Promise<void> {
+  const { names } = context;
+  const unchanged: string[] = [];
+  let change = '';
+
+  for (const name of names) {
+    const startMs = performance.now();
+    const { from, to } = await upgradeNode(net, name);
+    change = `from ${from} to ${to}`;
+    context.log(`${name} went ${change}`);
+    if (from === to) unchanged.push(name);
+    await timeReturn(context, [name], startMs, BACK_MAX_MS);
+
+    // A restart alone is too short to show that the two builds accept each other's blocks and messages.
+    await net.advance({ blocks: MIXED_BLOCKS });
+  }
+
+  context.conclude('every node changed its build', {
+    observed: names.length,
+    evidence: `${names.length} nodes went ${change}`,
+    failure: unchanged.length > 0 && `${listNames(unchanged)} ran the same build before and after`,
+  });
+}
+
+async function restartEach(net: ScenarioNet, context: ChaosContext): Promise<void> {
+  for (const name of context.names) {
+    const startMs = performance.now();
+    await net.stop(name);
+    await net.start(name);
+    await timeReturn(context, [name], startMs, BACK_MAX_MS);
+  }
+}
+
+/** Graceful restart of each node in turn. With --from-build it is an upgrade to this build. */
 export const rollingRestart: Scenario = {
   name: 'rolling-restart',
-  estimate: ({ nodes }) => ({ chainSeconds: 0, realSeconds: 2 * nodes.length }),
+  estimate: ({ nodes, fromBuild }) => ({
+    chainSeconds: fromBuild ? 2 * MIXED_BLOCKS * nodes.length : 0,
+    realSeconds: 2 * nodes.length,
+  }),
   async run(net, context) {
-    for (const name of context.names) {
-      const startMs = performance.now();
-      await net.stop(name);
-      await net.start(name);
-      await timeReturn(context, [name], startMs, BACK_MAX_MS);
-    }
+    await (context.fromBuild ? upgradeEach : restartEach)(net, context);
     killTargets(context);
   },
 };

@@ -1,6 +1,7 @@
 /** The faults of a testnet, and its nodes' stops and starts. */
 import type { Stamp } from '../../../node/daemon/testnet-support/journal.ts';
 import { METERS } from '../../../node/inputs/community/folder.ts';
+import { formatBuild } from '../../../node/platform/util/version.ts';
 import type { TestnetEvent } from './events.ts';
 import type { Sighting } from './merge.ts';
 import { formatNames } from './names.ts';
@@ -59,7 +60,18 @@ function onAction(states: States, action: Action & Stamp): Sighting[] {
   return [...sightings, describeAction(action, nodes)];
 }
 
-function onStart(states: States, node: string, entry: Entry<'started'>): Sighting[] {
+/** Notes the build of a node's start. Returns the words for it, if its last start was on another. */
+function describeNewBuild(builds: Map<string, string>, node: string, entry: Entry<'started'>): string {
+  const { version, build } = entry;
+  if (version === undefined) return '';
+
+  const before = builds.get(node);
+  const now = formatBuild({ version, build });
+  builds.set(node, now);
+  return before === undefined || before === now ? '' : ` on build ${now}`;
+}
+
+function onStart(states: States, node: string, entry: Entry<'started'>, onBuild: string): Sighting[] {
   const before = states.get(node);
   states.set(node, entry.realMs === 0 ? 'earlier' : 'running');
   if (entry.isAfterSave && before === 'save') return [];
@@ -69,7 +81,9 @@ function onStart(states: States, node: string, entry: Entry<'started'>): Sightin
     ? ({ type: 'save', text: 'restarted after a save' } as const)
     : ({
         type: 'start',
-        text: isUnexplained ? 'started again; no testnet command had stopped it' : 'started',
+        text: isUnexplained
+          ? `started again${onBuild}; no testnet command had stopped it`
+          : `started${onBuild}`,
       } as const);
 
   // A large testnet takes its time to come up.
@@ -81,11 +95,12 @@ function onStart(states: States, node: string, entry: Entry<'started'>): Sightin
 /** Also lists the nodes that do not run at the end. */
 export function listLifecycle(sources: Sources): { sightings: Sighting[]; stopped: string[] } {
   const states: States = new Map();
+  const builds = new Map<string, string>();
   const steps = [
     ...sources.actions.map((action) => ({ stamp: action, take: () => onAction(states, action) })),
     ...[...listEntries(sources, 'started')].map(([node, entry]) => ({
       stamp: entry,
-      take: () => onStart(states, node, entry),
+      take: () => onStart(states, node, entry, describeNewBuild(builds, node, entry)),
     })),
   ];
 

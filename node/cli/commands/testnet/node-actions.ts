@@ -2,11 +2,13 @@
 
 import { availableParallelism } from 'node:os';
 import { requireNode } from '../../../../testnet/launcher/locate.ts';
-import type { Testnet } from '../../../../testnet/launcher/state.ts';
+import { readChosenBuild, type Testnet } from '../../../../testnet/launcher/state.ts';
 import type { Injector } from '../../../../testnet/network/injector.ts';
+import { callOf } from '../../../daemon/rpc/client-pool.ts';
 import { mapPool } from '../../../daemon/rpc/concurrency.ts';
 import { METERS } from '../../../inputs/community/folder.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
+import { formatBuild } from '../../../platform/util/version.ts';
 import { askEffect } from '../../finality-stall.ts';
 import type { TestnetArguments } from '../../options.ts';
 import { printError, printLine, printResult } from '../../output.ts';
@@ -25,7 +27,7 @@ interface NodeFault {
   /** The nodes then have to catch up. */
   bringsBack?: boolean;
   /** Acts on one node, and says what has happened to it. */
-  apply(faults: Injector, name: string): Promise<string>;
+  apply(faults: Injector, name: string, testnet: Testnet): Promise<string>;
   /** The JSON fields beside the node's name. */
   fields?: Record<string, boolean>;
   undo?: { verb: string; formatCommand(names: string): string };
@@ -52,7 +54,7 @@ function applyEach(testnet: Testnet, names: readonly string[], fault: NodeFault,
     mapPool(names, width, async (name) => {
       start.signal.throwIfAborted();
       try {
-        const text = await fault.apply(faults, name);
+        const text = await fault.apply(faults, name, testnet);
         const hint = undo && names.length === 1 ? `; to ${undo.verb}: ${undo.formatCommand(name)}` : '';
         if (!json) printLine(text + hint);
         return null;
@@ -104,12 +106,19 @@ export function kill(args: OnNodes): Promise<void> {
   });
 }
 
-export function start(args: OnNodes): Promise<void> {
+export function start(args: OnNodes & { build?: string | undefined }): Promise<void> {
   return applyToNodes(args, {
     takesMeters: true,
     width: availableParallelism(),
     bringsBack: true,
-    apply: async (faults, name) => `${name} is up at ${await faults.start(name)}`,
+    async apply(faults, name, { dir }) {
+      const url = await faults.start(name, { build: args.build });
+      const root = readChosenBuild(dir, name);
+      if (root === null) return `${name} is up at ${url}`;
+
+      const build = formatBuild(await callOf({ url })('node_info', {}));
+      return `${name} is up at ${url}, on build ${build} from ${root}`;
+    },
   });
 }
 

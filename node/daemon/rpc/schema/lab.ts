@@ -60,6 +60,9 @@ function labNode() {
     maxReorgDepth: uint32().nullable(),
     staleBlocks: uint32().nullable(),
     hashesPerSecond: uint().nullable(),
+    build: text(110)
+      .optional()
+      .describe('version and build id, such as 1.2.0+9f8e7d6c; absent unless it is up'),
     peers: z.array(z.strictObject({ peerId: text(100), mesh: z.boolean(), rttMs: uint().nullable() })),
   });
 }

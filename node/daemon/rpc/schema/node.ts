@@ -84,6 +84,9 @@ export const nodeMethods = {
       z.strictObject({
         name: text(64),
         version: text(40),
+        build: text(64)
+          .optional()
+          .describe('tells two builds of one version apart; absent: the node runs from source'),
         protocolVersion: uint32(),
         protocol: protocolStatus(),
         chainName: text(64),
@@ -129,6 +132,7 @@ export const nodeMethods = {
       result: {
         name: 'node-03',
         version: VERSION,
+        build: '9f8e7d6c',
         protocolVersion: 1,
         protocol: { supportedVersion: 7, activated: [], pending: null },
         chainName: 'demo',

@@ -69,6 +69,7 @@ export const network = {
   staleShare: (share: string, mined: string) => `${share} of the ${mined} that the run mined`,
   notRecorded: 'not recorded by the release that ran this testnet',
   mostOfAny: 'highest value among the nodes',
+  build: 'Build',
   reorgs: 'Reorganisations',
   deepest: (depth: string) => `deepest: ${many(depth, 'block')}`,
   ready: 'Ready: all components are healthy.',

@@ -5,7 +5,7 @@ export const TOOLS_ERRORS = {
   AUDIT_INVALID: ['checkFailed', 'The audit file failed verification.'],
   BASELINE_INPUT_INVALID: ['failure', "A baseline's energy or price input is out of range."],
   BASELINE_TOO_LARGE: ['limitExceeded', 'The community is too large for this baseline.'],
-  BUILD_MISSING: ['failure', 'The node bundle is missing; run `npm run build`.'],
+  BUILD_MISSING: ['failure', 'A folder holds no build of Wattmesh, or its sources cannot be built.'],
   BYZANTINE_ATTACK: ['failure', 'Unknown attack name.'],
   BYZANTINE_TARGET: ['failure', 'Attacks are only allowed against a testnet on 127.0.0.1.'],
   CHAIN_BLOCK_NOT_FOUND: ['notFound', 'The data folder lacks a block; start the node to fetch it.'],

@@ -102,6 +102,8 @@ function NodeFacts({ testnet, graph, name }: { testnet: Testnet; graph: Graph; n
       <dl>
         <dt>{words.roles}</dt>
         <dd>{node.roles.join(', ') || text.none}</dd>
+        <dt>{words.build}</dt>
+        <dd>{node.build ?? '–'}</dd>
         <dt>{words.tip}</dt>
         <dd>
           {node.height !== null && `${count(node.height)} `}

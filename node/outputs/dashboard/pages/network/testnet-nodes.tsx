@@ -33,6 +33,9 @@ export function TipLink({ testnet, node: tip }: { testnet: Testnet; node: LabNod
 }
 
 export function NodeTable({ testnet, onChoose }: { testnet: Testnet; onChoose: (name: string) => void }) {
+  const builds = new Set(testnet.nodes.flatMap(({ build }) => build ?? []));
+  const buildColumn = { title: text.build, cell: ({ build }: LabNode) => build ?? '–' };
+
   return (
     <Table
       caption={text.nodes}
@@ -60,6 +63,7 @@ export function NodeTable({ testnet, onChoose }: { testnet: Testnet; onChoose: (
           cell: ({ member }) => (member === null ? '–' : <AccountLink account={member} />),
         },
         { title: text.roles, cell: ({ roles }) => roles.join(', ') },
+        ...(builds.size > 1 ? [buildColumn] : []),
         { title: text.height, numeric: true, cell: ({ height }) => count(height) },
         {
           title: text.tip,
