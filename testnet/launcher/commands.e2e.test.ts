@@ -179,7 +179,7 @@ it("status shows each node's own figures, and the market of the highest full nod
     chain_getInfo: { ...chain, hash, reorgs: 6, finality: { reached: false } },
     mining_getInfo: { ...mining, enabled: true, member: 'p-0001' },
     net_peers: [{ peerId: 'peer-n01' }, { peerId: 'stranger' }],
-    node_info: { currency: 'CHF' },
+    node_info: { version: '1.0.0', build: 'fake', currency: 'CHF' },
     community_getKpis: { trades: 8, energy, blocksPerMiner: [{ member: 'p-0001', blocks: 23 }] },
     market_getStep: { cleared: true, zonePrices: [{ priceMicroEurPerKwh: 7 }, { priceMicroEurPerKwh: 9 }] },
   });

@@ -47,7 +47,7 @@ function serve(root) {
   }
 
   const usual = {
-    node_info: { name: config.name, peerId, roles: ['miner'] },
+    node_info: { name: config.name, peerId, roles: ['miner'], version: '1.0.0', build: 'fake' },
     net_bans: [],
     mining_start: { enabled: true },
     net_peers: Array(3).fill({ peerId: 'peer-n01' }),
