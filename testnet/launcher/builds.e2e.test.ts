@@ -131,7 +131,9 @@ it('says why a build cannot run, and starts nothing', async () => {
   for (const singleProcess of [false, true]) {
     markPaced(findTestnet(dir), { singleProcess });
     writeState(dir, { version: 1, startedMs: 0, supervisor: ownRecord(dir) });
-    expect(await refuse('start n02 --build OTHER')).toContain(singleProcess ? 'one process' : 'release 0.1.0');
+    expect(await refuse('start n02 --build OTHER')).toContain(
+      singleProcess ? 'one process' : 'release 0.1.0',
+    );
   }
   expect(await listBuilds()).toEqual(['fake', 'down']);
   expect(readChosenBuild(dir, 'n02')).toBeNull();
