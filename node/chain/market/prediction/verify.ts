@@ -40,6 +40,7 @@ function comparePredictions(expected: Prediction, found: Prediction): Prediction
   for (const list of LISTS) {
     const length = Math.max(expected[list].length, found[list].length);
     for (let i = 0; i < length; i++) {
+      if (expected[list][i] === found[list][i]) continue;
       const name = list === 'factorsBps' ? (FACTOR_NAMES[i] ?? i) : i;
       note(`${list}[${name}]`, { expected: expected[list][i] ?? -1, found: found[list][i] ?? -1 });
     }
@@ -57,13 +58,20 @@ export function checkPredictions(
   genesis: Pick<Genesis, 'params' | 'members' | 'policy'>,
   issued: IssuedPredictions,
 ): PredictionDifference[] {
+  return issued.predictions.flatMap(createPredictionCheck(genesis, issued));
+}
+
+/** Recomputes the community's prediction once, and returns `checkPredictions` for one prediction of its step. */
+export function createPredictionCheck(
+  genesis: Pick<Genesis, 'params' | 'members' | 'policy'>,
+  { inputs, importWh }: Omit<IssuedPredictions, 'predictions'>,
+): (found: Prediction) => PredictionDifference[] {
   const { params, members } = genesis;
-  const { inputs, predictions, importWh } = issued;
   const inputsRoot = PredictionInputs.hashTreeRoot(inputs);
   const calendar = calendarOf(params, genesis.policy);
   const community = predictCommunity(inputs, { params: params.prediction, calendar, inputsRoot });
 
-  return predictions.flatMap((found) => {
+  return (found) => {
     const { issuedStep, member } = found;
     const rootDiffers = equalBytes(found.inputsRoot, inputsRoot)
       ? []
@@ -85,5 +93,5 @@ export function checkPredictions(
     const errorBps = Math.max(...community.confidencesBps.map((of, i) => of - found.confidencesBps[i]!));
     const expected = predictHousehold(community, inputs.usualShareBps, { member, factorsBps, errorBps });
     return [...rootDiffers, ...comparePredictions(expected, found)];
-  });
+  };
 }

@@ -1,7 +1,8 @@
 /** Recomputes stored predictions and checks their receipts against the block headers. */
 import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
 import { type BundleFailure, findChangedByte } from '../../../chain/market/prediction/bundle.ts';
-import { checkPredictions } from '../../../chain/market/prediction/verify.ts';
+import { createPredictionCheck } from '../../../chain/market/prediction/verify.ts';
+import { computeRoot } from '../../../chain/protocol/batched-roots.ts';
 import type { Prediction } from '../../../chain/protocol/receipts.ts';
 import { Receipts, type Receipts as ReceiptsValue } from '../../../chain/protocol/receipts.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
@@ -68,9 +69,10 @@ export function checkBlock(
       ),
     );
 
+    const check = createPredictionCheck(genesis, { inputs, importWh });
     for (const [index, prediction] of receipts.predictions.entries()) {
       if (!isOf(prediction, receipts, index, issuedStep)) continue;
-      const [first] = checkPredictions(genesis, { inputs, predictions: [prediction], importWh });
+      const [first] = check(prediction);
       if (first === undefined) continue;
 
       const { member, field, expected, found } = first;
@@ -89,7 +91,7 @@ export function checkBlock(
   }
 
   const { receiptsRoot } = node.signed.header.body;
-  const root = Receipts.hashTreeRoot(receipts);
+  const root = computeRoot(Receipts, receipts);
   if (!equalBytes(root, receiptsRoot)) {
     const message = 'the stored receipts do not match the signed receiptsRoot';
     const roots = { expected: receiptsRoot.toHex(), found: root.toHex() };
