@@ -4,6 +4,7 @@ import { POSTING_FLOWS, postedNanoEur, referenceHex } from '../market/postings.t
 import { calendarMs } from '../market/windows.ts';
 import { AGGREGATOR, FUND, NETWORK_OPERATOR, NOBODY } from '../protocol/accounts.ts';
 import { ACTION_KINDS } from '../protocol/action-kinds.ts';
+import { computeRoot } from '../protocol/batched-roots.ts';
 import { kindOf, transactionIdHex } from '../protocol/codec.ts';
 import {
   type Receipts,
@@ -41,7 +42,8 @@ export interface Line {
 
 export interface StatementBlock {
   author: number;
-  receipts: Receipts;
+  /** May be reduced to the member's own. The author needs every trade, for its share of the fees. */
+  receipts: Pick<Receipts, 'trades' | 'settlements'>;
   tradeId(index: number): string;
 }
 
@@ -54,31 +56,33 @@ export interface StatementRules {
   policies: readonly Policy[];
 }
 
-const NOTHING = { feeNanoEur: 0n, bonusNanoEur: 0n, penaltyNanoEur: 0n };
-const UNMETERED = { tariff: null, substituted: false, corrected: false };
+/** What the lines of one receipt have in common. */
+type Origin = Pick<Line, 'step'> & Partial<Pick<Line, 'substituted' | 'corrected'>>;
+/** What one line says. Absent fields are zero or null. */
+type Payment = Pick<Line, 'kind' | 'counterparty'> &
+  Partial<Omit<Line, keyof Origin | 'calendarMs' | 'amountNanoEur' | 'receiptId'>>;
+type Draft = Origin & Payment;
 
-type Draft = Omit<Line, 'calendarMs' | 'amountNanoEur'>;
-
-// Drafts and lines list their fields, which is about three times as fast as adding to a spread.
-function finishLine(genesis: Genesis, draft: Draft): Line {
-  const { step, valueNanoEur: value, feeNanoEur, bonusNanoEur, penaltyNanoEur, posting } = draft;
+// Lists its fields, which is about three times as fast as adding to a spread.
+function finishLine(genesis: Genesis, origin: Origin, payment: Payment, receiptId: string): Line {
+  const { valueNanoEur = 0n, feeNanoEur = 0n, bonusNanoEur = 0n, penaltyNanoEur = 0n, posting } = payment;
   return {
-    step,
-    calendarMs: calendarMs(genesis, step),
-    kind: draft.kind,
-    counterparty: draft.counterparty,
-    energyWh: draft.energyWh,
-    priceMicroEurPerKwh: draft.priceMicroEurPerKwh,
-    valueNanoEur: value,
+    step: origin.step,
+    calendarMs: calendarMs(genesis, origin.step),
+    kind: payment.kind,
+    counterparty: payment.counterparty,
+    energyWh: payment.energyWh ?? 0,
+    priceMicroEurPerKwh: payment.priceMicroEurPerKwh ?? null,
+    valueNanoEur,
     feeNanoEur,
     bonusNanoEur,
     penaltyNanoEur,
-    amountNanoEur: value + feeNanoEur + bonusNanoEur + penaltyNanoEur,
-    tariff: draft.tariff,
-    substituted: draft.substituted,
-    corrected: draft.corrected,
+    amountNanoEur: valueNanoEur + feeNanoEur + bonusNanoEur + penaltyNanoEur,
+    tariff: payment.tariff ?? null,
+    substituted: origin.substituted ?? false,
+    corrected: origin.corrected ?? false,
     ...(posting && { posting }),
-    receiptId: draft.receiptId,
+    receiptId,
   };
 }
 
@@ -97,27 +101,27 @@ export function buildTradeLines(block: StatementBlock, rules: StatementRules): L
       ...draftAggregatorTrade(block, index, rules),
       ...draftFeeShare(block, trade, rules),
     ];
-    for (const draft of drafts) lines.push(finishLine(rules.genesis, { receiptId: id, ...draft }));
+    for (const draft of drafts) lines.push(finishLine(rules.genesis, draft, draft, id));
   }
 
   return lines;
 }
 
-type DraftWithoutId = Omit<Draft, 'receiptId'>;
-
-function listAnnouncedPayments({ sharing, incentives }: SettlementLine) {
+function listAnnouncedPayments({ sharing, incentives }: SettlementLine): Payment[] {
   if (sharing === undefined || incentives === undefined) return [];
 
   const levies = splitLevy(incentives);
-  const levy = ({ energyWh, rateMicroEurPerKwh, amountNanoEur }: typeof levies.import) => ({
+  const levy = (kind: Line['kind'], part: typeof levies.import): Payment => ({
+    kind,
     counterparty: FUND,
-    energyWh,
-    priceMicroEurPerKwh: rateMicroEurPerKwh,
-    penaltyNanoEur: -amountNanoEur,
+    energyWh: part.energyWh,
+    priceMicroEurPerKwh: part.rateMicroEurPerKwh,
+    penaltyNanoEur: -part.amountNanoEur,
   });
 
   const { rewardNanoEur, sharedRewardMicroEurPerKwh: rate } = incentives;
-  const reward = {
+  const reward: Payment = {
+    kind: 'shared-reward',
     counterparty: FUND,
     energyWh: rewardNanoEur > 0n ? sharing.sharedWh : 0,
     // A fund that runs short pays less than the rate.
@@ -125,49 +129,53 @@ function listAnnouncedPayments({ sharing, incentives }: SettlementLine) {
     bonusNanoEur: rewardNanoEur,
   };
 
-  return [
-    { kind: 'import-levy', ...levy(levies.import) },
-    { kind: 'export-levy', ...levy(levies.export) },
-    { kind: 'shared-reward', ...reward },
-  ] as const;
+  return [levy('import-levy', levies.import), levy('export-levy', levies.export), reward];
+}
+
+function movesAnything({
+  energyWh,
+  valueNanoEur,
+  feeNanoEur,
+  bonusNanoEur,
+  penaltyNanoEur,
+}: Payment): boolean {
+  return Boolean(energyWh || valueNanoEur || feeNanoEur || bonusNanoEur || penaltyNanoEur);
 }
 
 /** The payments that a settlement line records and no trade does; none under version 5. */
-export function buildSharingLines(genesis: Genesis, settled: SettlementLine): Line[] {
+export function buildSharingLines(
+  genesis: Genesis,
+  settled: SettlementLine,
+  receiptId = computeRoot(SettlementLine, settled).toHex(),
+): Line[] {
   const { step, sharing } = settled;
   if (sharing === undefined) return [];
 
-  const common = {
-    energyWh: 0,
-    priceMicroEurPerKwh: null,
-    valueNanoEur: 0n,
-    ...NOTHING,
-    tariff: null,
-    substituted: (settled.flags & SUBSTITUTED) !== 0,
-    corrected: settled.correctedWh > 0,
-    receiptId: SettlementLine.hashTreeRoot(settled).toHex(),
-  };
-  const pooled = (soldWh: number) => ({
+  const pooled = (kind: Line['kind'], soldWh: number): Payment => ({
+    kind,
     counterparty: AGGREGATOR,
     energyWh: Math.abs(soldWh),
     priceMicroEurPerKwh: sharing.poolMicroEurPerKwh,
     valueNanoEur: valueNanoEur(soldWh, sharing.poolMicroEurPerKwh),
   });
-
-  const payments = [
-    { kind: 'netting-purchase', ...pooled(-sharing.nettedBoughtWh) },
-    { kind: 'netting-sale', ...pooled(sharing.nettedSoldWh) },
+  const payments: Payment[] = [
+    pooled('netting-purchase', -sharing.nettedBoughtWh),
+    pooled('netting-sale', sharing.nettedSoldWh),
     { kind: 'sharing-charges', counterparty: NETWORK_OPERATOR, feeNanoEur: -sharing.chargesNanoEur },
     { kind: 'delivery-bonus', counterparty: FUND, bonusNanoEur: sharing.bonusNanoEur },
     { kind: 'sharing-incentive', counterparty: FUND, bonusNanoEur: sharing.incentiveNanoEur },
     { kind: 'relief-received', counterparty: NOBODY, valueNanoEur: sharing.reliefNanoEur },
     { kind: 'relief-paid', counterparty: NOBODY, valueNanoEur: -sharing.reliefPaidNanoEur },
     { kind: 'fund-refund', counterparty: FUND, valueNanoEur: sharing.refundNanoEur },
-  ] as const;
+    ...listAnnouncedPayments(settled),
+  ];
 
-  return [...payments, ...listAnnouncedPayments(settled)]
-    .map((payment) => finishLine(genesis, { step, ...common, ...payment }))
-    .filter(({ energyWh, amountNanoEur }) => energyWh > 0 || amountNanoEur !== 0n);
+  const origin = {
+    step,
+    substituted: (settled.flags & SUBSTITUTED) !== 0,
+    corrected: settled.correctedWh > 0,
+  };
+  return payments.filter(movesAnything).map((payment) => finishLine(genesis, origin, payment, receiptId));
 }
 
 /** The payments, corrections, rewards and penalties among a block's actions. */
@@ -183,38 +191,35 @@ export function buildPostingLines(
     const { reference, importWh, exportWh } = posting;
     const amount = postedNanoEur(action);
     const { counterparty } = POSTING_FLOWS[kind];
-    return finishLine(genesis, {
-      step: posting.bookedStep,
+    const payment = {
       kind,
       counterparty,
-      energyWh: 0,
-      priceMicroEurPerKwh: null,
       valueNanoEur: counterparty === FUND ? 0n : amount,
-      feeNanoEur: 0n,
       bonusNanoEur: kind === 'reward' ? amount : 0n,
       penaltyNanoEur: kind === 'penalty' ? amount : 0n,
-      ...UNMETERED,
       posting: { reference: referenceHex(reference), fromStep, untilStep, importWh, exportWh },
-      receiptId: RegulatorAction.hashTreeRoot(action).toHex(),
-    });
+    };
+    const receiptId = RegulatorAction.hashTreeRoot(action).toHex();
+    return finishLine(genesis, { step: posting.bookedStep }, payment, receiptId);
   });
 }
 
 /** A contract or a fill of the auction. */
-function draftMemberTrade(trade: Trade, member: number): DraftWithoutId[] {
-  const { step, kind, seller, buyer, energyWh, priceMicroEurPerKwh } = trade;
-  const tier = { P2P: 'contract', AUCTION: 'auction', GRID_BUY: null, GRID_SELL: null }[TRADE_KINDS[kind]!];
-  if (tier === null) return [];
+function draftMemberTrade(trade: Trade, member: number): Draft[] {
+  const { step, seller, buyer, energyWh, priceMicroEurPerKwh } = trade;
+  const kind = TRADE_KINDS[trade.kind];
+  if (kind !== 'P2P' && kind !== 'AUCTION') return [];
 
   const value = valueNanoEur(energyWh, priceMicroEurPerKwh);
-  const common = { step, energyWh, priceMicroEurPerKwh, ...UNMETERED };
-  const lines: DraftWithoutId[] = [];
+  const lines: Draft[] = [];
 
   if (buyer === member) {
     lines.push({
-      kind: `${tier as 'contract' | 'auction'}-purchase`,
-      ...common,
+      kind: kind === 'P2P' ? 'contract-purchase' : 'auction-purchase',
+      step,
       counterparty: seller,
+      energyWh,
+      priceMicroEurPerKwh,
       valueNanoEur: -value,
       feeNanoEur: -trade.feeNanoEur,
       bonusNanoEur: trade.buyerBonusNanoEur,
@@ -224,10 +229,11 @@ function draftMemberTrade(trade: Trade, member: number): DraftWithoutId[] {
 
   if (seller === member) {
     lines.push({
-      kind: `${tier as 'contract' | 'auction'}-sale`,
-      ...common,
-      ...NOTHING,
+      kind: kind === 'P2P' ? 'contract-sale' : 'auction-sale',
+      step,
       counterparty: buyer,
+      energyWh,
+      priceMicroEurPerKwh,
       valueNanoEur: value,
       bonusNanoEur: trade.sellerBonusNanoEur,
     });
@@ -237,16 +243,13 @@ function draftMemberTrade(trade: Trade, member: number): DraftWithoutId[] {
 }
 
 /** Lines of an aggregator trade: metered energy outside agreements, or a refunded estimate. */
-function draftAggregatorTrade(
-  { receipts }: StatementBlock,
-  index: number,
-  rules: StatementRules,
-): DraftWithoutId[] {
+function draftAggregatorTrade({ receipts }: StatementBlock, index: number, rules: StatementRules): Draft[] {
   const trade = receipts.trades[index]!;
   const { genesis, member } = rules;
   const { step, seller, buyer, energyWh, priceMicroEurPerKwh, penaltyNanoEur } = trade;
   const kind = TRADE_KINDS[trade.kind];
-  if (kind !== 'GRID_BUY' && kind !== 'GRID_SELL') return [];
+  const isOwn = (kind === 'GRID_BUY' && buyer === member) || (kind === 'GRID_SELL' && seller === member);
+  if (!isOwn) return [];
 
   const settled = receipts.settlements.find((line) => line.step === step && line.member === member);
   // Two tariffs can split the same price differently, so a version 6 step tries its own first.
@@ -258,14 +261,13 @@ function draftAggregatorTrade(
     counterparty: AGGREGATOR,
     energyWh,
     priceMicroEurPerKwh,
-    ...NOTHING,
     substituted: ((settled?.flags ?? 0) & 1) !== 0,
     corrected,
   };
   const value = valueNanoEur(energyWh, priceMicroEurPerKwh);
   const delivery = { step, energyWh, priceMicroEurPerKwh };
 
-  if (kind === 'GRID_BUY' && buyer === member) {
+  if (kind === 'GRID_BUY') {
     const parts = splitRetailPrice(genesis, policies, { surchargeNanoEur: penaltyNanoEur, ...delivery });
     return [
       {
@@ -278,7 +280,6 @@ function draftAggregatorTrade(
     ];
   }
 
-  if (kind !== 'GRID_SELL' || seller !== member) return [];
   // Of a step's sales to the aggregator the correction is the last.
   const isCorrection =
     corrected &&
@@ -302,7 +303,7 @@ function negateParts(parts: TariffParts): TariffParts {
 }
 
 /** The block author's share of a trade's network fee, rounded down. */
-function draftFeeShare({ author }: StatementBlock, trade: Trade, rules: StatementRules): DraftWithoutId[] {
+function draftFeeShare({ author }: StatementBlock, trade: Trade, rules: StatementRules): Draft[] {
   if (author !== rules.member || trade.feeNanoEur === 0n) return [];
 
   const { minerFeeShareBps } = rules.policyAtClearing(trade.step);
@@ -310,16 +311,7 @@ function draftFeeShare({ author }: StatementBlock, trade: Trade, rules: Statemen
   if (share === 0n) return [];
 
   return [
-    {
-      step: trade.step,
-      kind: 'network-fee-share',
-      counterparty: NETWORK_OPERATOR,
-      energyWh: 0,
-      priceMicroEurPerKwh: null,
-      valueNanoEur: share,
-      ...NOTHING,
-      ...UNMETERED,
-    },
+    { step: trade.step, kind: 'network-fee-share', counterparty: NETWORK_OPERATOR, valueNanoEur: share },
   ];
 }
 
@@ -345,18 +337,10 @@ export function buildDepositLines(
     if (kind === 'reveal') hidden.delete(body.sequence);
   }
 
-  return [...hidden.values()].map((receiptId) =>
-    finishLine(genesis, {
-      step,
-      kind: 'deposit',
-      counterparty: FUND,
-      energyWh: 0,
-      priceMicroEurPerKwh: null,
-      valueNanoEur: 0n,
-      ...NOTHING,
-      penaltyNanoEur: -genesis.params.depositNanoEur,
-      ...UNMETERED,
-      receiptId,
-    }),
-  );
+  const payment: Payment = {
+    kind: 'deposit',
+    counterparty: FUND,
+    penaltyNanoEur: -genesis.params.depositNanoEur,
+  };
+  return [...hidden.values()].map((receiptId) => finishLine(genesis, { step }, payment, receiptId));
 }

@@ -1,15 +1,21 @@
 /** Computes a statement from its lines: their totals, and their reconciliation with the ledger's balance. */
 
-import { sumBigints, sumBy } from '../../platform/util/sums.ts';
 import { LINE_KINDS } from './statement-kinds.ts';
 import type { Line } from './statement-lines.ts';
 import { TARIFF_PARTS, type TariffParts } from './statement-tariff.ts';
 
 type Amount = 'valueNanoEur' | 'feeNanoEur' | 'bonusNanoEur' | 'penaltyNanoEur' | 'amountNanoEur';
 
+interface KindTotals {
+  kind: Line['kind'];
+  lines: number;
+  energyWh: number;
+  amountNanoEur: bigint;
+}
+
 interface StatementTotals extends Record<Amount, bigint> {
   /** The kinds that have lines, in the order of `LINE_KINDS`. */
-  kinds: { kind: Line['kind']; lines: number; energyWh: number; amountNanoEur: bigint }[];
+  kinds: KindTotals[];
   /** The sums over the lines that have tariff parts; null if none has. */
   tariff: TariffParts | null;
 }
@@ -23,38 +29,52 @@ interface StatementDraft {
   balanceNanoEur: string;
 }
 
-function sumField<Field extends string>(rows: readonly Record<Field, bigint>[], field: Field): bigint {
-  return sumBigints(rows, (row) => row[field]);
+/** Sums lines one at a time, so that a long period need not keep them. */
+export class LineTally {
+  readonly #amounts = {
+    valueNanoEur: 0n,
+    feeNanoEur: 0n,
+    bonusNanoEur: 0n,
+    penaltyNanoEur: 0n,
+    amountNanoEur: 0n,
+  };
+  readonly #kinds = new Map<Line['kind'], KindTotals>();
+  #tariff: TariffParts | null = null;
+
+  add(line: Line): void {
+    const { kind, tariff } = line;
+    const amounts = this.#amounts;
+    amounts.valueNanoEur += line.valueNanoEur;
+    amounts.feeNanoEur += line.feeNanoEur;
+    amounts.bonusNanoEur += line.bonusNanoEur;
+    amounts.penaltyNanoEur += line.penaltyNanoEur;
+    amounts.amountNanoEur += line.amountNanoEur;
+
+    const ofKind = this.#kinds.getOrInsertComputed(kind, createKindTotals);
+    ofKind.lines++;
+    ofKind.energyWh += line.energyWh;
+    ofKind.amountNanoEur += line.amountNanoEur;
+
+    if (tariff === null) return;
+    if (this.#tariff === null) this.#tariff = { ...tariff };
+    else for (const part of TARIFF_PARTS) this.#tariff[part] += tariff[part];
+  }
+
+  /** Call it after the last line. */
+  finish(): StatementTotals {
+    const kinds = LINE_KINDS.flatMap((kind) => this.#kinds.get(kind) ?? []);
+    return { ...this.#amounts, kinds, tariff: this.#tariff };
+  }
 }
 
-function sumTariffParts(lines: readonly Line[]): TariffParts | null {
-  const splits = lines.flatMap(({ tariff }) => tariff ?? []);
-  if (splits.length === 0) return null;
-
-  const sums = TARIFF_PARTS.map((part) => [part, sumField(splits, part)]);
-  return Object.fromEntries(sums);
-}
-
-function sumByKind(lines: readonly Line[]): StatementTotals['kinds'] {
-  return LINE_KINDS.flatMap((kind) => {
-    const ofKind = lines.filter((line) => line.kind === kind);
-    if (ofKind.length === 0) return [];
-
-    const energyWh = sumBy(ofKind, (line) => line.energyWh);
-    return { kind, lines: ofKind.length, energyWh, amountNanoEur: sumField(ofKind, 'amountNanoEur') };
-  });
+function createKindTotals(kind: Line['kind']): KindTotals {
+  return { kind, lines: 0, energyWh: 0, amountNanoEur: 0n };
 }
 
 export function sumLines(lines: readonly Line[]): StatementTotals {
-  return {
-    valueNanoEur: sumField(lines, 'valueNanoEur'),
-    feeNanoEur: sumField(lines, 'feeNanoEur'),
-    bonusNanoEur: sumField(lines, 'bonusNanoEur'),
-    penaltyNanoEur: sumField(lines, 'penaltyNanoEur'),
-    amountNanoEur: sumField(lines, 'amountNanoEur'),
-    kinds: sumByKind(lines),
-    tariff: sumTariffParts(lines),
-  };
+  const tally = new LineTally();
+  for (const line of lines) tally.add(line);
+  return tally.finish();
 }
 
 /**

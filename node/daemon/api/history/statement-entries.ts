@@ -11,6 +11,7 @@ import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
 import { listHiddenOrders } from '../../../chain/market/rules/sealed.ts';
 import { commitWindow } from '../../../chain/market/windows.ts';
 import { SYSTEM_ACCOUNT_BASE } from '../../../chain/protocol/accounts.ts';
+import type { Receipts } from '../../../chain/protocol/receipts.ts';
 import type { SealedEntry } from '../../../chain/protocol/state.ts';
 import type { Transaction } from '../../../chain/protocol/types.ts';
 import { genesisOf, type NodeAccess } from '../../access/node-access.ts';
@@ -38,46 +39,70 @@ async function readTransactionsBefore(
   return all;
 }
 
+/** A block's receipts by account, so that the lines of all members cost one pass. Trades are given by position. */
+function indexReceipts({ trades, settlements, actions }: Receipts) {
+  const tradesOf = new Map<number, number[]>();
+  for (const [index, { buyer, seller }] of trades.entries()) {
+    tradesOf.getOrInsert(buyer, []).push(index);
+    if (seller !== buyer) tradesOf.getOrInsert(seller, []).push(index);
+  }
+
+  return {
+    tradesOf,
+    settlementsOf: Map.groupBy(settlements, ({ member }) => member),
+    actionsOf: Map.groupBy(actions, ({ member }) => member),
+  };
+}
+
 /** Reads what a block books, from which `linesOf` builds a member's lines. `history` must have followed the block. */
 export async function readEntries(queries: Queries, node: HeaderNode, history: PolicyHistory) {
   const { access, walk } = queries;
   const genesis = genesisOf(access);
   const { receipts, tradeId } = await walk.receipts(node);
 
-  const sealed: { step: number; transactions: Transaction[]; earlier: SealedEntry[] }[] = [];
+  const sealed: { step: number; transactionsOf: Map<number, Transaction[]>; earlier: SealedEntry[] }[] = [];
   for (const { step, unrevealed } of receipts.clearings) {
     if (unrevealed === 0 || genesis.params.depositNanoEur === 0n) continue;
     const { state, node: base } = await loadBase(access);
     // If pruning has passed the block or moved the base meanwhile, sealed orders would be missed.
     requireKept(access.core.chain, Math.min(node.height, base.height + 1));
     const earlier = state === null ? [] : listHiddenOrders({ state }, step);
-    sealed.push({ step, earlier, transactions: await readTransactionsBefore(access, step, node) });
+    const transactions = await readTransactionsBefore(access, step, node);
+    sealed.push({ step, earlier, transactionsOf: Map.groupBy(transactions, ({ body }) => body.account) });
   }
 
-  const linesOf = (member: number): Line[] => {
+  const { author } = node;
+  const { tradesOf, settlementsOf, actionsOf } = indexReceipts(receipts);
+
+  /** Without `hasIds`, lines of trades and settlements get an empty `receiptId`: it costs more than the line. */
+  const linesOf = (member: number, { hasIds = true } = {}): Line[] => {
     const rules = { genesis, member, policyAtClearing: history.atClearing, policies: history.known() };
-    return [
-      ...buildTradeLines({ author: node.author, receipts, tradeId }, rules).map((line) =>
-        history.isKnown(line.step) ? line : { ...line, tariff: null },
-      ),
-      ...sealed.flatMap(({ step, transactions, earlier }) =>
-        buildDepositLines(rules, step, transactions, earlier),
-      ),
-      ...receipts.settlements
-        .filter((line) => line.member === member)
-        .flatMap((line) => buildSharingLines(genesis, line)),
-      ...buildPostingLines(rules, receipts.actions),
-    ];
+    const positions = member === author ? [...receipts.trades.keys()] : (tradesOf.get(member) ?? []);
+    const own = {
+      trades: positions.map((position) => receipts.trades[position]!),
+      settlements: settlementsOf.get(member) ?? [],
+    };
+    const ownTradeId = (index: number) => (hasIds ? tradeId(positions[index]!) : '');
+
+    const lines = buildTradeLines({ author, receipts: own, tradeId: ownTradeId }, rules);
+    for (const line of lines) if (!history.isKnown(line.step)) line.tariff = null;
+    for (const { step, transactionsOf, earlier } of sealed)
+      lines.push(...buildDepositLines(rules, step, transactionsOf.get(member) ?? [], earlier));
+    for (const settled of own.settlements)
+      lines.push(...buildSharingLines(genesis, settled, hasIds ? undefined : ''));
+    lines.push(...buildPostingLines(rules, actionsOf.get(member) ?? []));
+    return lines;
   };
 
   /** Every member that may have a line. */
   const members = (): number[] => {
     const accounts = [
-      node.author,
-      ...receipts.trades.flatMap(({ buyer, seller }) => [buyer, seller]),
-      ...[...receipts.settlements, ...receipts.actions].map(({ member }) => member),
+      author,
+      ...tradesOf.keys(),
+      ...settlementsOf.keys(),
+      ...actionsOf.keys(),
       ...sealed.flatMap(({ earlier }) => earlier.map(({ account }) => account)),
-      ...sealed.flatMap(({ transactions }) => transactions.map(({ body }) => body.account)),
+      ...sealed.flatMap(({ transactionsOf }) => [...transactionsOf.keys()]),
     ];
     return [...new Set(accounts)].filter((account) => account < SYSTEM_ACCOUNT_BASE);
   };

@@ -26,8 +26,13 @@ import { createActivityPage } from './billing-activity.ts';
 import { replayStepsPage } from './billing-steps.ts';
 import { findFirstStatementStep, type KeptStep, readKeptStep, splitBalance } from './kept-steps.ts';
 
-/** A page covers at most `blocks`, and about `readings` settlement lines. */
+/** A page covers at most `blocks`. It consists of stretches of blocks with about `readings` settlement lines each. */
 const PAGE = { blocks: 4000, readings: 3000 };
+/**
+ * The members for which a page has one stretch. Each page repeats the totals of all members, so a larger community
+ * needs more stretches, or those totals would cost more than the steps. A page of `meters` must still fit a response.
+ */
+const MEMBERS_PER_STRETCH = { totals: 100, meters: 400, lines: Infinity };
 const KEPT_STEPS_PER_PAGE = 256;
 
 function finalHeightOf({ access }: Queries, { tip, base }: View): number {
@@ -141,18 +146,30 @@ async function readBlockPage(
 
   const lastHeight = Math.min((await view.boundary(untilStep)).endHeight, finalHeightOf(queries, view));
   const { stepMs, spacingMs } = genesisOf(access).params;
-  const length = Math.ceil((limits.readings / state.memberCount()) * (stepMs / spacingMs));
+  const stretch = Math.min(
+    limits.blocks,
+    Math.ceil((limits.readings / state.memberCount()) * (stepMs / spacingMs)),
+  );
+  const wanted = Math.max(1, Math.floor(members.length / MEMBERS_PER_STRETCH[params.detail]));
+  const stretches = Math.min(wanted, Math.floor(limits.blocks / stretch));
   const from =
     cursor === undefined
       ? await findFirstHeightOfStep(access, fromStep, tip)
       : findHeightAfter(chain, cursor);
-  const to = Math.min(lastHeight, from + Math.min(length, limits.blocks) - 1);
+  const to = Math.min(lastHeight, from + stretches * stretch - 1);
   const isLast = to === lastHeight;
 
   const page = createActivityPage(queries, params, members);
   const afterwards = isLast ? view.blocks('billing', to + 1, tip.height) : [];
+  let nextStretch = from + stretch;
   for (const blocks of [view.blocks('results', from, to), afterwards]) {
-    for await (const node of blocks) await page.add(node, await view.policies(node));
+    for await (const node of blocks) {
+      if (node.height >= nextStretch) {
+        page.endStretch();
+        nextStretch = node.height + stretch - ((node.height - from) % stretch);
+      }
+      await page.add(node, await view.policies(node));
+    }
   }
 
   return { page, nextCursor: isLast ? null : encodeCursor(blockAt(chain, tip, to)) };
