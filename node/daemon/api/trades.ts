@@ -51,8 +51,6 @@ export async function listTrades(queries: Queries, filter: Filter): Promise<Page
 
   const items: Page['items'] = [];
   for await (const node of findCandidates(queries, filter, start)) {
-    if ((await walk.digest(node)).tradeCount === 0) continue;
-
     const entry = await walk.receipts(node);
     const firstIndex = node.height === start?.height ? start.index : null;
     for (const index of listTradeIndices(entry, firstIndex, isAscending)) {
@@ -82,14 +80,18 @@ async function* findCandidates(
   if (step !== undefined) await findStepBlocks(queries, step);
 
   const bounds = order === 'asc' ? { from: start?.height } : { to: start?.height };
-  yield* findBlocks(access, chooseNarrowestTerm(queries, filter), { ...bounds, order });
+  const [narrowest = TERMS.results, ...others] = listTerms(queries, filter);
+  yield* findBlocks(access, narrowest, { ...bounds, order, alsoWith: others });
 }
 
-function chooseNarrowestTerm({ access }: Queries, { step, member, kind }: Filter): Uint8Array {
-  if (step !== undefined) return TERMS.step(step);
-  const ofKind = kind === undefined ? null : TRADE_KINDS.indexOf(kind);
-  if (member !== undefined) return TERMS.account(requireAccount(access, member));
-  return ofKind === null ? TERMS.results : TERMS.tradeKind(ofKind);
+/** The index terms that every block with a matching trade has. A step has so few blocks that it needs no other. */
+function listTerms({ access }: Queries, { step, member, kind }: Filter): Uint8Array[] {
+  if (step !== undefined) return [TERMS.step(step)];
+
+  const terms: Uint8Array[] = [];
+  if (member !== undefined) terms.push(TERMS.account(requireAccount(access, member)));
+  if (kind !== undefined) terms.push(TERMS.tradeKind(TRADE_KINDS.indexOf(kind)));
+  return terms;
 }
 
 function listTradeIndices(entry: BlockReceipts, start: number | null, isAscending: boolean): number[] {

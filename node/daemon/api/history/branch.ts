@@ -15,6 +15,8 @@ interface Search {
   from?: number | undefined;
   to?: number | undefined;
   order?: 'asc' | 'desc';
+  /** Further terms that a block must have. */
+  alsoWith?: readonly Uint8Array[];
 }
 
 /** Market clock under which a block was executed. */
@@ -41,7 +43,7 @@ export function findFirstHeightAt(chain: Chain, clockMs: number, tip = chain.tip
 export async function* findBlocks(
   { core: { chain }, store }: NodeAccess,
   term: Uint8Array,
-  { from = 0, to = Number.POSITIVE_INFINITY, order = 'asc' }: Search = {},
+  { from = 0, to = Number.POSITIVE_INFINITY, order = 'asc', alsoWith = [] }: Search = {},
   tip = chain.tip(),
 ): AsyncGenerator<HeaderNode> {
   let low = Math.max(from, chain.baseHeight() + 1);
@@ -50,7 +52,11 @@ export async function* findBlocks(
   for (let window = FIRST_WINDOW; low <= high; window *= 4) {
     const first = order === 'asc' ? low : Math.max(low, high - window);
     const last = order === 'asc' ? Math.min(high, low + window) : high;
-    const heights = await store.index.heights(term, first, last);
+    let heights = await store.index.heights(term, first, last);
+    for (const other of alsoWith) {
+      const withOther = new Set(await store.index.heights(other, first, last));
+      heights = heights.filter((height) => withOther.has(height));
+    }
     for (const height of order === 'asc' ? heights : heights.reverse()) yield blockAt(chain, tip, height);
 
     if (order === 'asc') low = last + 1;
