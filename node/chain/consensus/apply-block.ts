@@ -63,6 +63,11 @@ function checkSigned(
   return checkSignatures(rules, parentState, transaction);
 }
 
+/** Turns a transaction's violation into that of its block. */
+function blameTransaction(transactionIndex: number, { code, message }: Violation): Violation {
+  return { code, message: `transaction ${transactionIndex}: ${message}`, transactionIndex };
+}
+
 function forkParent({ genesis, genesisRoot }: ChainRules, input: ExecutionInput): BlockInput {
   const { clockMs, height, author } = input;
   return { genesis, genesisRoot, state: input.parentState.fork(), clockMs, height, author };
@@ -163,7 +168,7 @@ function checkBody(
 
   for (const [i, transaction] of transactions.entries()) {
     const refused = checkSigned(rules, parentState, transaction, isKnown);
-    if (refused) return violation(refused.code, `transaction ${i}: ${refused.message}`);
+    if (refused) return blameTransaction(i, refused);
   }
   return null;
 }
@@ -183,7 +188,7 @@ export function executeBody(
   const executed = executeBlock(forkParent(rules, input), (apply) => {
     for (const [i, transaction] of body.transactions.entries()) {
       const refused = apply(transaction.body);
-      if (refused) return violation(refused.code, `transaction ${i}: ${refused.message}`);
+      if (refused) return blameTransaction(i, refused);
     }
     return null;
   });

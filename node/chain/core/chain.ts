@@ -83,6 +83,8 @@ export interface Chain {
   isInvalid(idHex: string): boolean;
   block(idHex: string): Block | undefined;
   execution(node: HeaderNode): Execution;
+  /** The state after a block, if it is in memory. Unlike `execution`, this executes nothing. */
+  keptState(idHex: string): StateStore | undefined;
   /** The best branch by headers alone, excluding withheld bodies: the target of body downloads. */
   bestHeader(): HeaderNode;
   /** The executed block that justifies most of the main chain: the tip, or a side block that peers may lack. */
@@ -180,6 +182,7 @@ export function createChain(rules: ChainRules, start: ChainStart, options: Chain
     isInvalid: (idHex) => tree.invalid.has(idHex),
     block: (idHex) => tree.bodies.get(idHex),
     execution: (node) => ensureExecuted(data, node),
+    keptState: (idHex) => tree.executions.get(idHex)?.state,
     bestHeader: () => byHeaders().best,
     witness: () => findActiveWitness(tree) ?? tipOf(tree),
     headerWitness: () => byHeaders().witness ?? byHeaders().best,

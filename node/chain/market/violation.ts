@@ -7,6 +7,8 @@ export interface Violation {
   message: string;
   /** Of a transaction whose block was orphaned: why it cannot enter the mempool again. */
   readmissionCode?: ErrorCode;
+  /** Of a block: the position of the transaction that breaks the rule. */
+  transactionIndex?: number;
 }
 
 export function violation(code: ErrorCode, message: string): Violation {

@@ -22,7 +22,7 @@ const COMMANDS: Record<Addressee | 'nobody', string> = {
   'stopped-node': 'logs, export chain, lesson tamper',
   folder: `init, start, dev, doctor, config, data, key, member terms, member phone, meters password,
     genesis request, genesis accept`,
-  testnet: 'testnet',
+  testnet: 'testnet, chain compare',
   'testnet-node': 'testnet kill, testnet start, testnet pause, testnet resume, testnet logs',
   report: 'testnet report',
   nobody: `testnet folder, testnet list, testnet clean, billing send, billing remind, billing write-off,
