@@ -52,6 +52,8 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
+          # The stage `upgrade` builds the last release's commit.
+          fetch-depth: ${{ matrix.stage == 'upgrade' && '0' || '1' }}
       # The checkout belongs to the runner's user, and git runs as root.
       - run: git config --global --add safe.directory '*'
       # With micromamba, `tools` installs Helm, Prometheus, Ruff and mypy.
