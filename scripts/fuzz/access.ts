@@ -115,6 +115,7 @@ export async function createAccess(world: World): Promise<NodeAccess> {
     transactionStatus: (idHex) => history.status(core, idHex),
     setMining: (on) => void core.step({ type: 'setMining', on }, { ...now }),
     reorgs: () => history.reorgs(),
+    refusedBlocks: history.refusedBlocks,
     arrivals: () => history.arrivals(),
     damage: () => [],
     verify: ({ to }) => verifyChain(core.chain, store, { to, shouldRepair: false }),

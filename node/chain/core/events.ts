@@ -132,7 +132,7 @@ export type Notice =
   /** A transaction was dropped. `receivedMs` is the wall time at which an expired one entered the mempool. */
   | { type: 'dropped'; transaction: Transaction; violation: Violation; receivedMs?: number }
   /** A block with valid proof of work and signature whose execution breaks a rule. */
-  | { type: 'invalid'; node: HeaderNode; violation: Violation }
+  | { type: 'invalid'; node: HeaderNode; block: Block; violation: Violation }
   /** The node now starts from a block whose state came from peers; it has no bodies up to that block. */
   | { type: 'adopted'; node: HeaderNode }
   /** The headers of a peer's deep fork are better than the main chain; its blocks are now downloaded. */

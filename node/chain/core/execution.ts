@@ -38,8 +38,9 @@ export interface TipChange {
   invalid: InvalidBlock[];
 }
 
-interface InvalidBlock {
+export interface InvalidBlock {
   node: HeaderNode;
+  block: Block;
   violation: Violation;
 }
 
@@ -99,8 +100,10 @@ function executePath(data: Executor, path: HeaderNode[], isKnown: KnownSignature
   for (const node of path) {
     const result = execute(data, node, isKnown);
     if (!isViolation(result)) continue;
+
+    const block = data.tree.bodies.get(node.idHex)!;
     invalidate(data.tree, node);
-    return { node, violation: result };
+    return { node, block, violation: result };
   }
   return null;
 }

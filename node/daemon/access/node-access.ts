@@ -24,6 +24,7 @@ import type { SyncProgress } from '../rpc/schema/node.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
 import type { ChainStore } from '../store/chain/chain-store.ts';
 import type { ArrivalRecord, TransactionStatus } from '../store/chain/history.ts';
+import type { RefusedBlock } from '../store/chain/refused-blocks.ts';
 import type { ReorgRecord } from '../store/chain/reorg-record.ts';
 import type { DamageRecord } from '../store/chain/stored-records.ts';
 import type { ChainVerification } from '../store/chain/verify-chain.ts';
@@ -107,6 +108,8 @@ export interface NodeAccess {
   setMining(on: boolean): void;
   /** Newest first, bounded. */
   reorgs(): readonly ReorgRecord[];
+  /** Newest first, bounded. */
+  refusedBlocks(): readonly RefusedBlock[];
   /** Newest first, bounded. */
   arrivals(): readonly ArrivalRecord[];
   damage(): readonly DamageRecord[];

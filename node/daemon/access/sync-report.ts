@@ -5,13 +5,17 @@ import { isClockManual } from '../../platform/time/waiting.ts';
 import { SET_CLOCK } from '../roles/clock/offset.ts';
 import type { SyncReport } from '../rpc/schema/node.ts';
 import type { NodeAccess } from './node-access.ts';
+import { blameRefusal, findBlockingRefusal, type RefusalAccess } from './open-refusals.ts';
 import { describeProgress, isLongSync } from './sync-progress.ts';
 
-type SyncAccess = Pick<NodeAccess, 'core' | 'config' | 'store' | 'rejoinNote' | 'syncProgress'>;
+type SyncAccess = Pick<NodeAccess, 'config' | 'store' | 'rejoinNote' | 'syncProgress'> & RefusalAccess;
 type SyncExplanation = Pick<SyncReport, 'state' | 'cause' | 'detail' | 'remedy' | 'progress'>;
 
 const CHECKPOINT_REMEDY =
   'connect it to a node that keeps all blocks (p2p.seeds); or run wattmesh chain checkpoint on a node that you trust, and restart this one with wattmesh start --from-checkpoint HEIGHT:HASH';
+
+/** A disagreement about the rules looks like one of these. */
+const CONNECTION_CAUSES: readonly SyncReport['cause'][] = ['no-peers', 'silent-peers', 'no-progress'];
 
 /** A chain's only miner needs no peers, and neither does the view of a stopped testnet. */
 export function hasFellowMiners({ core, config }: Pick<NodeAccess, 'core' | 'config'>): boolean {
@@ -115,9 +119,11 @@ export function reportSync(access: SyncAccess): SyncReport {
 
   // Synchronising needs the chain's timers.
   const needsTime = explanation.state === 'catching-up' && isClockManual();
+  const refused = CONNECTION_CAUSES.includes(explanation.cause) ? findBlockingRefusal(access) : undefined;
   return {
     ...explanation,
     ...(needsTime && { remedy: 'advance the clock: wattmesh testnet advance --blocks 1' }),
+    ...(refused && { remedy: blameRefusal(refused.height) }),
     height: chain.tip().height,
     headerHeight: chain.bestHeader().height,
     targetHeight: status.targetHeight,

@@ -165,7 +165,7 @@ async function findByTimeline(queries: Queries, id: string): Promise<Match[]> {
   }
 }
 
-/** Finds the blocks that reorganisations have removed, and those of their transactions that were dropped. */
+/** Finds the blocks that were refused or orphaned, and the dropped transactions of the orphaned ones. */
 function findOrphans({ access }: Queries, prefix: string): Match[] {
   const blocks = access.reorgs().flatMap(({ blocks }) => blocks);
   const dropped = blocks
@@ -173,7 +173,7 @@ function findOrphans({ access }: Queries, prefix: string): Match[] {
     .filter((id) => id.startsWith(prefix) && access.transactionStatus(id).status === 'dropped');
 
   return [
-    ...blocks
+    ...[...access.refusedBlocks(), ...blocks]
       .filter(({ hash }) => hash.startsWith(prefix))
       .map(({ hash, height }): Match => ({ kind: 'block', id: hash, blockHeight: height })),
     ...dropped.map((id): Match => ({ kind: 'transaction', id, blockHeight: null })),

@@ -2,8 +2,8 @@
 
 import type { HeaderNode } from '../../chain/consensus/header-chain.ts';
 import { senderNameOf } from '../../chain/market/sender-name.ts';
-import { kindOf, transactionId } from '../../chain/protocol/codec.ts';
-import { Transaction, type Transaction as TransactionValue } from '../../chain/protocol/types.ts';
+import { kindOf, prepareIds, transactionId } from '../../chain/protocol/codec.ts';
+import { type Block, Transaction, type Transaction as TransactionValue } from '../../chain/protocol/types.ts';
 import { fromHex } from '../../platform/util/bytes.ts';
 import type { NodeAccess } from '../access/node-access.ts';
 import { jsonOf } from '../rpc/codec.ts';
@@ -30,6 +30,16 @@ export function describeTransaction(transaction: TransactionValue): TransactionR
     signatures: signatures.map((signature) => signature.toHex()),
     sizeBytes: Transaction.value_serializedSize(transaction),
   };
+}
+
+/** A block's transactions, whole or as ids. */
+export function describeTransactions(
+  { transactions }: Block,
+  form: 'ids' | 'full',
+): TransactionRow[] | string[] {
+  prepareIds(transactions);
+  if (form === 'full') return transactions.map(describeTransaction);
+  return transactions.map((transaction) => transactionId(transaction).toHex());
 }
 
 /** A main-chain transaction's block and index. */

@@ -127,6 +127,7 @@ export function createAccess(node: LiveNode, parts: Served, startedMs: number): 
       node.runtime().dispatch({ type: 'setMining', on });
     },
     reorgs: () => node.history.reorgs(),
+    refusedBlocks: () => node.history.refusedBlocks(),
     arrivals: () => node.history.arrivals(),
     damage: node.repair.damage,
     verify: isLight(node.assembly.config)

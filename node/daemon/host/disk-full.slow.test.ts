@@ -63,6 +63,7 @@ async function fillAndFree(store: RetryingStore, setFull: (full: boolean) => voi
       store: node.store,
       nowMs: () => node.core.clockMs(),
       damage: () => [],
+      refusedBlocks: () => [],
       unready: () => [],
     } as unknown as NodeAccess);
   for (const held of path.slice(0, 10)) hear(held);

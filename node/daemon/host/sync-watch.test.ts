@@ -20,6 +20,7 @@ function startSync({ height = 0, targetHeight, isLight = true, start = 'genesis'
     config: { name: 'home', member: 1, chain: { start } },
     store: { isLight, waiting: () => null },
     core: { chain, sync: { status: () => status } },
+    refusedBlocks: () => [],
   };
 
   const printed = [];

@@ -58,6 +58,7 @@ const CONTENT = [
   ['handover', "a testnet home's decisions and signed trades for the open steps", 'until the next start'],
   ['peers', 'addresses of added peers, and ids of banned ones', 'until dropped or unbanned'],
   ['ports', 'the ports that the node has chosen', 'until deleted'],
+  ['refused', 'blocks that broke a rule, with their transactions', 'the latest 16'],
 ] as const satisfies readonly (readonly [keyof DataFolder, string, string])[];
 
 function bytesOf(path: string): number {

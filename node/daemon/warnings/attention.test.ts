@@ -38,7 +38,13 @@ function listWarnings(
   const status = () => ({ state: 'in-sync', cause: null, isBehind: false, gap: null, ...sync });
   const config = { roles: ['regulator'], member: 0, chain: {} };
   const store = { waiting: () => null };
-  return trackAttention({ core: { chain, sync: { status } }, config, store, ...own })();
+  return trackAttention({
+    core: { chain, sync: { status } },
+    config,
+    store,
+    refusedBlocks: () => [],
+    ...own,
+  })();
 }
 
 const listRows = (...given: Parameters<typeof listWarnings>) =>

@@ -9,6 +9,7 @@ import type { Params } from '../../chain/protocol/types.ts';
 import { listNames } from '../../platform/util/list-names.ts';
 import { spanText } from '../../platform/util/time.ts';
 import { genesisOf, type NodeAccess } from '../access/node-access.ts';
+import { blameRefusal, findBlockingRefusal } from '../access/open-refusals.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
 
 /** A healthy chain shows a quorum of authors well within this many finality depths, or quorums if those are larger. */
@@ -31,6 +32,8 @@ export interface FinalityFacts {
   hasPeers: boolean;
   /** The member that this node mines as, if any. */
   author?: number | null;
+  /** The height of a refused block that may have split the miners. */
+  refusedHeight?: number | undefined;
 }
 
 /** Joins names with commas, truncating a long list. */
@@ -38,7 +41,12 @@ export const joinBriefly = (names: readonly string[]): string => listNames(names
 
 export const namesText = (members: readonly number[]): string => joinBriefly(members.map(accountName));
 
-function chooseRemedy(lacksQuorum: boolean, { miners, author, hasPeers }: FinalityFacts): string {
+function chooseRemedy(
+  lacksQuorum: boolean,
+  { miners, author, hasPeers, refusedHeight }: FinalityFacts,
+): string {
+  if (refusedHeight !== undefined) return blameRefusal(refusedHeight);
+
   // The only miner needs no peer.
   if (miners.length === 1 && miners[0] === author)
     return 'this node is the only miner: keep it running and mining, and finality resumes by itself';
@@ -78,10 +86,15 @@ function estimateWaitMs({ params, tip, final }: FinalityFacts, windowBlocks: num
   return Math.max(waitMs, windowBlocks * params.spacingMs);
 }
 
+/** The blocks within which a healthy chain shows a quorum of authors. */
+export function countWindowBlocks({ finalityDepth }: FinalityFacts['params'], quorum: number): number {
+  return WINDOW_DEPTHS * Math.max(finalityDepth, quorum);
+}
+
 export function stallWarnings(facts: FinalityFacts): Warning[] {
   const { params, tip, final, miners, nowMs } = facts;
   const quorum = quorumOf(miners.length);
-  const windowBlocks = WINDOW_DEPTHS * Math.max(params.finalityDepth, quorum);
+  const windowBlocks = countWindowBlocks(params, quorum);
   // With few miners left, blocks come too slowly to fill the window, or not at all.
   const windowMs = Math.max(MIN_SILENCE_MS, 2 * windowBlocks * params.spacingMs);
 
@@ -135,6 +148,7 @@ export function finalityWarnings(access: NodeAccess): Warning[] {
     // A clock that is ahead would make every block look old.
     nowMs: access.nowMs() - Math.max(0, access.clockOffset?.()?.offsetMs ?? 0),
     author: access.miner === null ? null : access.core.author(),
+    refusedHeight: findBlockingRefusal(access)?.height,
     // Lists the peers only when there is a stall to explain.
     get hasPeers() {
       return access.network.peers().length > 0;

@@ -34,7 +34,14 @@ async function monitorOf(given: Partial<NodeAccess>, prefix: string) {
   const store = { raw: {}, waiting: () => null };
   const idle = { dataDir: 'no-such-folder', store, network: { peers: () => [] }, miner: null };
   const log = { info: vi.fn(), warn: vi.fn(), error: vi.fn() };
-  const access = { config: configOf(null), core, nowMs, ...idle, ...given } as NodeAccess;
+  const access = {
+    config: configOf(null),
+    core,
+    nowMs,
+    refusedBlocks: () => [],
+    ...idle,
+    ...given,
+  } as NodeAccess;
   const monitor = await startWarningMonitor(access, log as unknown as Logger);
   onTestFinished(monitor.stop);
   const isWanted = ({ code }: { code: string }) => code.startsWith(prefix);

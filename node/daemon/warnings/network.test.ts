@@ -24,6 +24,7 @@ function track(given, { miners = [0, 1, 2], authors = miners } = {}) {
   const access = {
     config: { member: 0, p2p: {} },
     core: { chain },
+    refusedBlocks: () => [],
     network: { diagnose: () => state.diagnosis },
   };
   const tracker = trackNetwork(access, () => state.nowMs);

@@ -5,6 +5,7 @@ import { DIAL_RESULTS, type SeedStatus } from '../../platform/p2p/addresses/dial
 import type { NetworkDiagnosis } from '../../platform/p2p/interface.ts';
 import { MINUTE_MS } from '../../platform/util/time.ts';
 import type { NodeAccess } from '../access/node-access.ts';
+import { blameRefusal, findBlockingRefusal, type RefusalAccess } from '../access/open-refusals.ts';
 import { hasFellowMiners } from '../access/sync-report.ts';
 import type { NetworkHealth } from '../rpc/schema/node.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
@@ -17,7 +18,7 @@ const MAX_BLOCKS_SEARCHED = 200;
 const RELAY_FAILURES = 3;
 const MAX_SEEDS_NAMED = 3;
 
-type NetworkAccess = Pick<NodeAccess, 'network' | 'core' | 'config'>;
+type NetworkAccess = Pick<NodeAccess, 'network' | 'config'> & RefusalAccess;
 
 export const withoutPeerId = (address: string): string => address.replace(/\/p2p\/[^/]*$/, '');
 
@@ -28,9 +29,13 @@ function describeSeed({ result, through }: SeedStatus): string {
   return `connected through another address (${through.isInbound ? `incoming connection from ${other}` : other})`;
 }
 
-function adviseOnSeed({ result, addedPeerId }: SeedStatus): string | null {
+/** How a dial ends if one side has banned the other. */
+const BAN_RESULTS: readonly SeedStatus['result'][] = ['blocked', 'closed', 'handshake-failed'];
+
+function adviseOnSeed({ result, addedPeerId }: SeedStatus, refusedHeight: number | undefined): string | null {
   const { remedy } = DIAL_RESULTS[result];
   if (remedy === null) return null;
+  if (refusedHeight !== undefined && BAN_RESULTS.includes(result)) return blameRefusal(refusedHeight);
 
   if (addedPeerId !== undefined)
     return `${remedy}; or forget this added address: wattmesh peers drop ${addedPeerId}`;
@@ -38,19 +43,21 @@ function adviseOnSeed({ result, addedPeerId }: SeedStatus): string | null {
 }
 
 function summarise(access: NetworkAccess, { seeds, peers }: NetworkDiagnosis): NetworkHealth {
+  const refusedHeight = findBlockingRefusal(access)?.height;
   return {
     peers,
+    refusedHeight,
     needsPeers: seeds.length > 0 || hasFellowMiners(access),
     seeds: seeds.map((seed) => ({
       address: seed.address.slice(0, 256),
       result: seed.result,
       detail: describeSeed(seed),
-      remedy: adviseOnSeed(seed),
+      remedy: adviseOnSeed(seed, refusedHeight),
     })),
   };
 }
 
-export function explainNoPeers({ seeds }: NetworkHealth): Warning {
+export function explainNoPeers({ seeds, refusedHeight }: NetworkHealth): Warning {
   const named = seeds
     .slice(0, MAX_SEEDS_NAMED)
     .map((seed) => `seed node ${withoutPeerId(seed.address)}: ${seed.detail}`);
@@ -59,11 +66,12 @@ export function explainNoPeers({ seeds }: NetworkHealth): Warning {
     seeds.length === 0
       ? 'start the other nodes, or add a reachable node: wattmesh peers add ADDRESS'
       : "wait half a minute for the first dial, then check this computer's internet connection";
+  const advice = seeds.find(({ remedy }) => remedy !== null)?.remedy ?? fallback;
 
   return {
     code: 'NO_PEERS',
     message: `this node has no peers, so it neither trades nor follows the community's chain: ${cause}`,
-    remedy: seeds.find(({ remedy }) => remedy !== null)?.remedy ?? fallback,
+    remedy: refusedHeight === undefined ? advice : blameRefusal(refusedHeight),
   };
 }
 

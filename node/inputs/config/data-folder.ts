@@ -50,6 +50,8 @@ export function dataFolder(root: string) {
     dropped: join(root, 'dropped.jsonl'),
     /** JSON lines: the last reorganisations. */
     reorgs: join(root, 'reorgs.jsonl'),
+    /** The last blocks that broke a rule, one file each. */
+    refused: join(root, 'refused'),
     /** Reports of branches that a deep fork replaced, one subfolder each. */
     abandoned: join(root, 'abandoned'),
     /** LevelDB of the readings of the node's meters. */

@@ -4,7 +4,7 @@ import { equalBytes } from '../../../platform/util/bytes.ts';
 import { isViolation } from '../../consensus/apply-block.ts';
 import type { HeaderNode } from '../../consensus/header-chain.ts';
 import { violation } from '../../market/violation.ts';
-import { blockId, encode } from '../../protocol/codec.ts';
+import { blockId, encode, transactionsRoot } from '../../protocol/codec.ts';
 import { deserializeState } from '../../protocol/state-store.ts';
 import type { Block } from '../../protocol/types.ts';
 import {
@@ -18,6 +18,7 @@ import { reportBlock } from '../arrivals.ts';
 import { attempt } from '../attempt.ts';
 import { withVerifiedSignature } from '../block-tree.ts';
 import type { PersistBatch } from '../events.ts';
+import type { InvalidBlock } from '../execution.ts';
 import { ifReadable } from '../header-archive.ts';
 import { emit, type Machine } from '../machine.ts';
 import { PENALTY } from '../penalties.ts';
@@ -150,6 +151,7 @@ function executeAndStage(
     if (isViolation(execution)) {
       // A peer serves only blocks that it has executed.
       source.penalise(PENALTY.fatal, execution);
+      reportInvalid(machine, { node, block, violation: execution });
       return false;
     }
 
@@ -166,6 +168,14 @@ function executeAndStage(
 
   if (staged.blocks.length > 0) persist(machine, { staged });
   return true;
+}
+
+/** Announces a block that broke a rule. Any peer can pair a header with other transactions, which blames no miner. */
+function reportInvalid(machine: Machine, refused: InvalidBlock): void {
+  const { node, block } = refused;
+  if (!equalBytes(transactionsRoot(block.transactions), node.signed.header.body.transactionsRoot)) return;
+
+  emit(machine, { type: 'notify', notice: { type: 'invalid', ...refused } });
 }
 
 /** Switches to the rival if it is better, or pins it if it is a witness. Returns whether the node has switched. */

@@ -43,6 +43,19 @@ function tradeLines({ receipts }: Block, { name }: TimelineFormats, currency: st
   return rows.length === 0 ? [] : ['', ...tableLines(titles, rows)];
 }
 
+function refusalLines({ refusal, hash }: Block): string[] {
+  if (refusal === undefined) return [];
+
+  const { rule, message, refusedAtMs, source } = refusal;
+  const what = source === 'peer' ? 'refused this block' : 'found this block invalid in its own database';
+  return [
+    '',
+    `This node ${what} at ${timeText(refusedAtMs)}. It breaks the rule ${rule}:`,
+    `  ${message}`,
+    `To execute it again: wattmesh chain trace ${hash.slice(0, 16)}`,
+  ];
+}
+
 /** A block's header, transactions and trades. */
 export async function describeBlock(client: RpcClient, block: Block): Promise<string[]> {
   const [formats, { currency }] = await Promise.all([loadFormats(client), nodeLocale(client)]);
@@ -61,6 +74,7 @@ export async function describeBlock(client: RpcClient, block: Block): Promise<st
       ['confirmations', `${block.confirmations}${block.final ? ', final' : ''}`],
       ['main chain', block.mainChain ? 'yes' : 'no'],
     ]),
+    ...refusalLines(block),
     ...transactionLines(block, formats),
     ...tradeLines(block, formats, currency),
   ];

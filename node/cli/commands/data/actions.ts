@@ -74,6 +74,25 @@ export function deleteData(
   printResult(args.json, { deleted: path }, () => [`Deleted ${path}. On-chain data is not affected.`]);
 }
 
+export async function resyncData(args: FolderArguments): Promise<void> {
+  const folder = idleFolderOf(args);
+  if (!existsSync(folder.chain)) {
+    throw new WattmeshError({
+      code: 'DATA_NOT_FOUND',
+      message: `no full node's chain in ${folder.root}`,
+      remedy: 'specify the data directory with --data-dir',
+    });
+  }
+
+  // Loaded here, because the other commands of this group open no chain.
+  const { emptyDatabase } = await import('../../../daemon/store/chain/checkpoint/replace.ts');
+  const log = { info() {}, warn: (_: object, message: string) => printWarning(message) };
+  const aside = await emptyDatabase(folder.chain, log);
+  printResult(args.json, { aside }, () => [
+    `The stored chain is now in ${aside}. Start the node: it downloads the chain from its peers.`,
+  ]);
+}
+
 function bookkeepingText({ hasRegister, billingFiles, closedMonths }: BackupContents): string {
   const span = [...new Set([closedMonths[0], closedMonths.at(-1)])].join(' to ');
   const months = closedMonths.length === 0 ? 'no closed months' : `closed months ${span}`;

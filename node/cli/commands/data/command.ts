@@ -70,6 +70,16 @@ export function dataCommand(y: Argv): Argv {
             ),
         async (args) => (await load()).restoreData(args),
       )
+      .command(
+        'resync',
+        'Set the stored chain aside, so that the next start downloads it again (node must be stopped)',
+        (options) =>
+          withFolderOptions(options).example(
+            '$0 data resync --data-dir ./node',
+            'Deletes nothing; a miner keeps the record of what it has signed',
+          ),
+        async (args) => (await load()).resyncData(args),
+      )
       .demandCommand(),
   );
 }

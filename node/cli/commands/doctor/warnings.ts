@@ -28,6 +28,7 @@ const NAMES: Partial<Record<Warning['code'], string>> = {
   PORT_MAPPING_FAILED: 'network',
   WEATHER_FEED_FAILED: 'weather',
   FINALITY_STALLED: 'finality',
+  BLOCK_REFUSED: 'rules',
   MINER_KEY_SHARED: 'miners',
   MINER_SIGNED_TWICE: 'miners',
   CONTROLLER_UNIT: 'controller',

@@ -52,6 +52,7 @@ const TASK_OF: Record<Warning['code'], HomeTask | null> = {
   COMPACTION_SKIPPED: null,
   PRUNING_HELD: null,
   BRANCH_ABANDONED: null,
+  BLOCK_REFUSED: null,
   RECOVERY_PENDING: null,
   WEATHER_FEED_FAILED: null,
   CONTROLLER_FAILED: null,

@@ -133,6 +133,7 @@ export async function createFixture(seed: number, options: FixtureOptions = {}):
     signer: community.members[0]!.account,
     transactionStatus: (idHex: string): TransactionStatus => history.status(core(), idHex),
     reorgs: (): readonly ReorgRecord[] => history.reorgs(),
+    refusedBlocks: history.refusedBlocks,
     arrivals: (): readonly ArrivalRecord[] => history.arrivals(),
     verify: ({ to }: { to: number }) => verifyChain(core().chain, store, { to, shouldRepair: false }),
   };

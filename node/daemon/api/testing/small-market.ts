@@ -114,6 +114,7 @@ export function createNode(changes: Changes = {}) {
     miner: null,
     nowMs: planned.access.core.clockMs,
     reorgs: () => [],
+    refusedBlocks: () => [],
     damage: () => [],
     unready: () => [],
     transactionStatus: () => ({ status: 'unknown' }),

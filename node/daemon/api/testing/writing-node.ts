@@ -89,6 +89,7 @@ async function openNode(
     regulator: regulatorSigner(0),
     nowMs: () => now.wallMs,
     reorgs: () => [],
+    refusedBlocks: () => [],
     transactionStatus: (idHex: string) => history.status(core, idHex),
     submit: (transaction: Transaction, client: unknown) => ask({ type: 'submit', transaction, client }),
     saveRequest: (request: unknown) => ask({ type: 'saveRequest', request }),

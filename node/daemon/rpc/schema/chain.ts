@@ -96,6 +96,15 @@ function info() {
   });
 }
 
+function refusal() {
+  return z.strictObject({
+    rule: text(60).describe('the error code of the broken rule'),
+    message: text(),
+    refusedAtMs: ms(),
+    source: z.enum(['peer', 'store']).describe("store: a start found it in this node's own database"),
+  });
+}
+
 function block() {
   return header().extend({
     marketClockMs: ms(),
@@ -106,6 +115,7 @@ function block() {
     mainChain: z.boolean(),
     confirmations: uint32(),
     final: z.boolean(),
+    refusal: refusal().optional().describe('only for a block that this node has refused'),
     asOf: asOf(),
   });
 }
@@ -269,6 +279,39 @@ export const chainMethods = {
         reorganisation().extend({ blocks: z.array(orphanedBlock()).optional().describe('oldest first') }),
       ),
     example: () => ({ params: { limit: 10 }, result: [SAMPLE_REORGANISATION] }),
+  }),
+  chain_getRefusedBlocks: method({
+    summary:
+      "List the last blocks that had valid work and a miner's signature, but broke a rule, newest first",
+    access: 'read',
+    light: false,
+    result: () =>
+      z.array(
+        z.strictObject({
+          height: uint32(),
+          hash: hash(),
+          parentHash: hash(),
+          author: accountName(),
+          ...refusal().shape,
+          warns: z.boolean().describe('it still raises the warning BLOCK_REFUSED'),
+        }),
+      ),
+    example: () => ({
+      params: {},
+      result: [
+        {
+          height: 42,
+          hash: SAMPLE_HASH,
+          parentHash: SAMPLE_PARENT,
+          author: 'p-0003',
+          rule: 'BLOCK_ORDER',
+          message: 'transaction 1 is out of canonical order',
+          refusedAtMs: SAMPLE_HEADER.timestampMs,
+          source: 'peer' as const,
+          warns: true,
+        },
+      ],
+    }),
   }),
   chain_getCheckpoint: method({
     summary: 'Get the newest final sync checkpoint at or below a height, for the setting chain.checkpoint',

@@ -84,6 +84,7 @@ describe('the table of methods', () => {
       'mining_start',
       'mining_stop',
       'chain_getReorgs',
+      'chain_getRefusedBlocks',
     ];
     const writes = ['tx_submit', 'market_submitOrder'];
     const chainDependent = METHOD_NAMES.filter(

@@ -13,6 +13,9 @@ function networkHealth() {
   return z.strictObject({
     peers: uint32(),
     needsPeers: z.boolean().describe('the node has seeds or fellow miners'),
+    refusedHeight: uint32()
+      .optional()
+      .describe('of a refused block, over which peers may have banned each other'),
     seeds: z.array(
       z.strictObject({
         address: text(256),

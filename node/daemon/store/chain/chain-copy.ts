@@ -38,6 +38,7 @@ export async function withChainCopy<T>(
         miner: null,
         mining: false,
         randomSeed: 0n,
+        dataDir,
       });
       return await work(chain, document);
     } finally {

@@ -13,7 +13,7 @@ import type { Records } from './stored-records.ts';
  * Also returns the final height (null if no known branch contains that block) and the top of the branch with the
  * highest justified block.
  */
-export function chooseTip(
+function chooseTip(
   nodes: ReadonlyMap<string, HeaderNode>,
   records: Records,
   { commit, finality }: { commit: CommitRecord | null; finality: Finality },
@@ -51,6 +51,33 @@ export function chooseTip(
   }
 
   return { tip: best!.tip, finalHeight: final?.height ?? null, justifier };
+}
+
+/**
+ * Chooses the tip without the `ignored` blocks and their descendants. If the committed tip is among those, the returned
+ * commit names the chosen one instead: its blocks are left on purpose, and are no damage.
+ */
+export function chooseValidTip(
+  nodes: ReadonlyMap<string, HeaderNode>,
+  records: Records,
+  {
+    commit,
+    finality,
+    ignored,
+  }: { commit: CommitRecord | null; finality: Finality; ignored: readonly HeaderNode[] },
+): ReturnType<typeof chooseTip> & { commit: CommitRecord | null } {
+  const isValid = (node: HeaderNode) => ignored.every((bad) => ancestorAt(node, bad.height) !== bad);
+  const valid = new Map(nodes.entries().filter(([, node]) => isValid(node)));
+
+  let last = commit === null ? undefined : nodes.get(commit.tipId.toHex());
+  if (last === undefined || isValid(last))
+    return { ...chooseTip(valid, records, { commit, finality }), commit };
+
+  // An older commit record gives its final block by height, so it must keep a tip on the same branch.
+  while (!isValid(last)) last = last.parent!;
+  const moveTo = ({ id, height }: HeaderNode): CommitRecord => ({ ...commit!, tipId: id, tipHeight: height });
+  const choice = chooseTip(valid, records, { commit: moveTo(last), finality });
+  return { ...choice, commit: moveTo(choice.tip) };
 }
 
 export type LeftBranch = Omit<AbandonedBranch, 'atMs' | 'pending'>;

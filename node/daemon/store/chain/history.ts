@@ -7,6 +7,7 @@ import type { Violation } from '../../../chain/market/violation.ts';
 import { transactionIdHex } from '../../../chain/protocol/codec.ts';
 import { createLru } from '../../../platform/util/lru.ts';
 import type { DroppedFile } from './dropped-file.ts';
+import { openRefusedBlocks, type RefusedBlock, type RefusedBlocks } from './refused-blocks.ts';
 import { describeNotice, findOrphan, openReorgLog, type ReorgLog, type ReorgRecord } from './reorg-record.ts';
 
 const MAX_ARRIVALS = 64;
@@ -16,13 +17,19 @@ export interface History {
   onNotice(core: Core, notice: Notice, nowMs: number): void;
   /** Newest first. */
   reorgs(): readonly ReorgRecord[];
+  /** Newest first. */
+  refusedBlocks(): readonly RefusedBlock[];
   /** Arrivals of new tips, newest first. Excludes blocks received while catching up. */
   arrivals(): readonly ArrivalRecord[];
   status(core: Core, idHex: string): TransactionStatus;
 }
 
-/** Only the reasons for dropped transactions and the reorganisations survive a restart, if their files are given. */
-export function createHistory(file: DroppedFile | null = null, reorgs: ReorgLog = openReorgLog()): History {
+/** The reasons for dropped transactions, the reorganisations and the refused blocks survive a restart, if they have files. */
+export function createHistory(
+  file: DroppedFile | null = null,
+  reorgs: ReorgLog = openReorgLog(),
+  refused: RefusedBlocks = openRefusedBlocks(),
+): History {
   const arrivals: ArrivalRecord[] = [];
   const statuses = createLru<string, TransactionStatus>(MAX_TRANSACTIONS);
 
@@ -41,6 +48,7 @@ export function createHistory(file: DroppedFile | null = null, reorgs: ReorgLog 
 
   const onTip = (core: Core, notice: Extract<Notice, { type: 'tip' }>, nowMs: number): void => {
     noteArrival(core, nowMs);
+    refused.onConnected(notice.connected.map(({ node }) => node));
 
     const left = notice.disconnected.flatMap(({ transactions }) => transactions.map(transactionIdHex));
     // The core has already reported those that cannot re-enter the mempool as dropped.
@@ -67,6 +75,7 @@ export function createHistory(file: DroppedFile | null = null, reorgs: ReorgLog 
   return {
     onNotice(core, notice, nowMs) {
       if (notice.type === 'tip') onTip(core, notice, nowMs);
+      if (notice.type === 'invalid') refused.add({ ...notice, source: 'peer' }, nowMs);
       if (notice.type === 'dropped') {
         const idHex = transactionIdHex(notice.transaction);
         const violation = explain(idHex, notice);
@@ -75,6 +84,7 @@ export function createHistory(file: DroppedFile | null = null, reorgs: ReorgLog 
       }
     },
     reorgs: reorgs.list,
+    refusedBlocks: refused.list,
     arrivals: () => arrivals,
     status(core, idHex) {
       if (core.mempool.get(idHex) !== undefined) return { status: 'pending' };

@@ -5,21 +5,18 @@ import { ancestorAt, type HeaderNode, linkHeader } from '../../../chain/consensu
 import { ifReadable } from '../../../chain/core/header-archive.ts';
 import { MAX_REORG_DEPTH } from '../../../chain/core/limits.ts';
 import type { OwnBlock } from '../../../chain/core/own-conflicts.ts';
-import { indexOfKey } from '../../../chain/protocol/authorities.ts';
 import { blockId, decode } from '../../../chain/protocol/codec.ts';
-import { decodeSignal } from '../../../chain/protocol/miner-signal.ts';
 import { Block, type Genesis, type SignedHeader } from '../../../chain/protocol/types.ts';
-import { decodeAuthored } from '../../../platform/storage/authored.ts';
 import { type CommitRecord, decodeCommit } from '../../../platform/storage/commit.ts';
 import type { Store } from '../../../platform/storage/interface.ts';
 import { familyRange, parseKey, snapshotKey, tipKey } from '../../../platform/storage/layout.ts';
 import { recordDamagedError } from '../../../platform/storage/store-errors.ts';
-import { fromHex } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { changesAt } from './archive/records.ts';
 import { HEADER_WINDOW } from './archive/window.ts';
-import { chooseTip, findLeftBranch, type LeftBranch, witnessBranch } from './choose-tip.ts';
+import { chooseValidTip, findLeftBranch, type LeftBranch, witnessBranch } from './choose-tip.ts';
 import { readWitness } from './deep-fork/records.ts';
+import { addStoredGuards, readGuards } from './guards.ts';
 import { traceOwnBlocks } from './own-blocks.ts';
 import type { StoredChain } from './restore.ts';
 import { type Damage, noteMissing, type Records, readBodies, readHeaders } from './stored-records.ts';
@@ -40,6 +37,10 @@ export interface LoadedChain {
   baseHeight: number;
   /** The committed branch, if the start chose another. */
   left?: LeftBranch | undefined;
+  /** The blocks of `ignoredIds`. */
+  ignored: HeaderNode[];
+  /** The miners in force at the tip. */
+  minerCount: number;
   /** Sequence of the last commit record. */
   sequence: bigint;
 }
@@ -55,6 +56,8 @@ export interface LoadOptions {
   hasLosses?: boolean;
   /** Absent: no header is archived. */
   archived?: Archived;
+  /** Invalid blocks above the final one. No branch through them is loaded, but its signatures are. */
+  ignoredIds?: ReadonlySet<string>;
 }
 
 interface Archived {
@@ -97,8 +100,9 @@ export function needsResync(
 export async function loadChain(
   store: Store,
   genesis: SignedHeader,
-  { finality, member, keys = [], hasLosses = false, archived }: LoadOptions,
+  options: LoadOptions,
 ): Promise<LoadedChain> {
+  const { finality, member, keys = [], hasLosses = false, archived, ignoredIds = [] } = options;
   const root = archived?.top ?? linkHeader(null, genesis);
   const commitDamage: Damage[] = [];
   const commit = await readCommit(store, commitDamage);
@@ -111,7 +115,7 @@ export async function loadChain(
 
   const isSound = !hasLosses && records.damage.length === 0 && isLinked(commit, nodes);
   const committedBase = (commit ?? archived)?.baseHeight ?? 0;
-  let unreadTo = isSound ? commit.snapshotHeight : Math.max(committedBase, root.height);
+  const unreadTo = isSound ? commit.snapshotHeight : Math.max(committedBase, root.height);
   const { size } = records.headers;
   await readBodies(store, records, { above: unreadTo, upTo });
 
@@ -125,15 +129,38 @@ export async function loadChain(
   const ownBlocks = addStoredGuards(guards, records, { member, keys }, { commit, changes });
   const signedUpTo = commit === null ? highestFinal(ownBlocks) : unguardedHeight(commit);
 
-  const { tip, finalHeight, justifier } = chooseTip(nodes, records, { commit, finality });
-  const signed = { ownBlocks: await traceOwnBlocks(store, ownBlocks, { root, tip }), signedUpTo };
-  if (commit !== null) noteGap(tip, records, commit);
+  const ignored = [...ignoredIds].map((idHex) => nodes.get(idHex)!);
+  const choice = chooseValidTip(nodes, records, { commit, finality, ignored });
+  const { tip } = choice;
+  if (choice.commit !== null) noteGap(tip, records, choice.commit);
 
-  const sequence = commit?.sequence ?? 0n;
+  return {
+    ...(await loadBranch(store, { ...choice, nodes, records, root, unreadTo, committedBase }, options)),
+    ownBlocks: await traceOwnBlocks(store, ownBlocks, { root, tip }),
+    signedUpTo,
+    damage: records.damage,
+    ignored,
+    minerCount: finality.minerSchedule(tip).inForce.miners.length,
+    sequence: commit?.sequence ?? 0n,
+  };
+}
+
+interface Chosen extends ReturnType<typeof chooseValidTip> {
+  nodes: ReadonlyMap<string, HeaderNode>;
+  records: Records;
+  root: HeaderNode;
+  unreadTo: number;
+  committedBase: number;
+}
+
+/** Finds the state from which the chosen branch starts, and the blocks to execute on it. */
+async function loadBranch(store: Store, chosen: Chosen, { finality, archived, ignoredIds }: LoadOptions) {
+  const { tip, finalHeight, justifier, commit, nodes, records, root, committedBase } = chosen;
   const { damage } = records;
+  let { unreadTo } = chosen;
   if (tip.height === 0) {
     noteLostTip(records, commit, tip);
-    return { ...NOTHING, ...signed, damage, sequence };
+    return NOTHING;
   }
 
   const path = pathTo(tip, root);
@@ -144,7 +171,7 @@ export async function loadChain(
   let start = startHeight(snapshots, { tip, commit, damage });
   if (start < root.height) start = await replaceSnapshot(snapshots, archived!, commit);
   // Without the state after the last pruned block, nothing above it can be executed: resync from peers.
-  if (start < committedBase) return { ...NOTHING, ...signed, damage, sequence };
+  if (start < committedBase) return NOTHING;
 
   const baseHeight = committedBase === 0 || snapshots.has(committedBase) ? committedBase : start;
   if (start < unreadTo) {
@@ -159,25 +186,23 @@ export async function loadChain(
   noteLostTip(records, commit, reached);
   noteMissing(damage, path, { header: records.headersAlone });
   noteMissing(damage, between(unreadTo), { block: records.bodies });
+  const witness = await readWitness(store, damage);
 
   return {
     stored: {
       headers: between(0, start).map((node) => node.signed),
       blocks,
       sideBlocks: replayable(witnessBranch(reached, justifier, { finality, snapshotHeight: start }), records),
-      witness: await readWitness(store, damage),
+      witness: witness.some(({ header }) => ignoredIds?.has(blockId(header).toHex())) ? [] : witness,
       // Nothing below a snapshot is reverted; a greater height requires the committed final block on this branch.
       finalHeight: finalHeight ?? Math.min(commit?.finalHeight ?? finality.finalHeight(root), start),
       snapshot: snapshots.get(start) ?? null,
       baseHeight,
     },
     snapshotHeights: [...snapshots.keys()].filter((height) => height <= reached.height),
-    ...signed,
-    damage,
     damagedHeights: listMissingBodies(between(unreadTo, start), records),
     unreadTo,
     baseHeight,
-    sequence,
     left: findLeftBranch(nodes, commit, reached),
   };
 }
@@ -234,51 +259,6 @@ async function readCommit(store: Store, damage: Damage[]): Promise<CommitRecord 
     damage.push({ what: 'tip', height: null, hash: null, reason: error.message });
     return null;
   }
-}
-
-/** Placeholder for a signing guard's unreadable block id. */
-const UNREADABLE = new Uint8Array(32);
-
-async function readGuards(store: Store, tipHeight: number): Promise<OwnBlock[]> {
-  const { from, to } = familyRange('authored');
-  const own: OwnBlock[] = [];
-  for await (const entry of store.range(from, to)) {
-    const parsed = parseKey(entry.key);
-    if (parsed?.family !== 'authored') continue;
-
-    // The key alone is the guard: even with a corrupt value, it shows that the miner signed on this parent.
-    const signed = 'damaged' in entry ? null : decodeAuthored(entry.value);
-    own.push({ parent: parsed.id, ...(signed ?? { id: UNREADABLE, height: tipHeight }) });
-  }
-
-  return own;
-}
-
-/**
- * Adds guards for this member's stored non-final blocks, because a guard may be lost or corrupt while its block
- * survives. They follow any corrupt guard of the same parent, because the miner uses the last entry per parent.
- */
-function addStoredGuards(
-  guards: readonly OwnBlock[],
-  records: Records,
-  { member, keys = [] }: Pick<LoadOptions, 'member' | 'keys'>,
-  { commit, changes }: { commit: CommitRecord | null; changes: SignedHeader[] },
-): OwnBlock[] {
-  const guarded = new Set(guards.filter(({ id }) => id !== UNREADABLE).map(({ parent }) => parent.toHex()));
-  const members = new Set([member]);
-  for (const { header } of [...changes, ...records.headers.values()]) {
-    const signal = decodeSignal(header.body);
-    if (signal?.kind === 'change' && indexOfKey(keys, signal.newKey) >= 0) members.add(signal.member);
-  }
-
-  const own = [...guards];
-  for (const [idHex, { header }] of records.headers) {
-    const { author, height, parent, timestampMs } = header.body;
-    if (!members.has(author) || height <= (commit?.finalHeight ?? 0) || guarded.has(parent.toHex())) continue;
-    own.push({ parent, id: fromHex(idHex)!, height, timestampMs });
-  }
-
-  return own;
 }
 
 function pathTo(tip: HeaderNode, root: HeaderNode): HeaderNode[] {

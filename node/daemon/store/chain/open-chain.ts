@@ -15,6 +15,7 @@ import type { Store } from '../../../platform/storage/interface.ts';
 import type { StoreLog } from '../../../platform/storage/level-open.ts';
 import type { LevelStore } from '../../../platform/storage/level-store.ts';
 import type { RetryControl } from '../../../platform/storage/retrying-store.ts';
+import { nullIfDamaged } from '../../../platform/storage/store-errors.ts';
 import { chainClock } from '../../../platform/time/clock.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { createRng } from '../../../platform/util/rng.ts';
@@ -26,11 +27,13 @@ import { type ChainStore, createChainStore } from './chain-store.ts';
 import { finishReplacement } from './checkpoint/replace.ts';
 import { deepForkOperations } from './deep-fork/records.ts';
 import { migrateIndex } from './index/migrate.ts';
-import { loadChain, mayHaveLost, needsResync } from './load-chain.ts';
+import { type LoadedChain, loadChain, mayHaveLost, needsResync } from './load-chain.ts';
 import { openStore } from './open-store.ts';
 import { rebuildState } from './rebuild-state.ts';
+import type { Refusal } from './refused-blocks.ts';
 import { type GenesisAnchor, genesisAnchorOf, restoreChain } from './restore.ts';
 import type { Damage } from './stored-records.ts';
+import { type IgnoredBlock, startOnValidBranch } from './valid-branch.ts';
 
 export interface OpenChain {
   document: GenesisDocument;
@@ -41,6 +44,8 @@ export interface OpenChain {
   damage: Damage[];
   /** Blocks up to this height, and all receipts, have not been read yet. */
   unreadTo: number;
+  /** The stored blocks that break a rule of this build. A light node executes none. */
+  ignored?: Refusal[];
 }
 
 /** Throws GENESIS_FILE, GENESIS_MISSING. */
@@ -67,7 +72,7 @@ export function readGenesis(path: string, options: { development: boolean }): Ge
 
 /** Options for opening a store's chain. */
 export interface ReadOptions
-  extends Pick<CoreOptions, 'rules' | 'mining' | 'keepBlocks' | 'fromSnapshot' | 'limits'> {
+  extends Pick<CoreOptions, 'rules' | 'mining' | 'keepBlocks' | 'fromSnapshot' | 'limits' | 'execute'> {
   beginning: GenesisAnchor;
   /** Null: this node does not mine. */
   miner: (MinerKeys & { member: number | null }) | null;
@@ -75,11 +80,13 @@ export interface ReadOptions
   /** If absent, the chain is assumed to have no earlier blocks. */
   nowMs?: number;
   log?: StoreLog;
+  /** For the remedy of an error. */
+  dataDir?: string;
 }
 
 type RawStore = Store & Partial<RetryControl & Pick<LevelStore, 'losses'>>;
 
-/** Loads the stored chain and replays the blocks after the last snapshot. */
+/** Loads the stored chain and replays the blocks after the last snapshot. Throws the errors of `startOnValidBranch`. */
 export async function readChain(raw: RawStore, options: ReadOptions): Promise<Omit<OpenChain, 'document'>> {
   const { rules, beginning, keepBlocks, log } = options;
   const kind = keepBlocks == null ? 'full' : 'pruning';
@@ -91,14 +98,16 @@ export async function readChain(raw: RawStore, options: ReadOptions): Promise<Om
   });
 }
 
-async function readWindow(raw: RawStore, archive: Archive, options: ReadOptions) {
+const hasLosses = (raw: RawStore): boolean => raw.losses !== undefined && raw.losses.length > 0;
+
+function loadWindow(raw: RawStore, archive: Archive, options: ReadOptions, ignoredIds: ReadonlySet<string>) {
   const { rules, beginning, miner } = options;
-  const hasLosses = raw.losses !== undefined && raw.losses.length > 0;
-  const loaded = await loadChain(raw, beginning.block.signedHeader, {
+  return loadChain(raw, beginning.block.signedHeader, {
     finality: finalityOf(rules.genesis),
     member: miner?.member ?? null,
     keys: [miner?.signer, miner?.nextSigner].flatMap((signer) => (signer ? [signer.publicKey] : [])),
-    hasLosses,
+    hasLosses: hasLosses(raw),
+    ignoredIds,
     archived: {
       top: archive.top(),
       baseHeight: archive.extent.baseHeight,
@@ -111,24 +120,51 @@ async function readWindow(raw: RawStore, archive: Archive, options: ReadOptions)
       },
     },
   });
+}
+
+function restoreCore(raw: RawStore, archive: Archive, options: ReadOptions, loaded: LoadedChain): Core {
+  const { rules, beginning, miner } = options;
 
   // A miner that replaces its disk may have signed blocks above the state that it joined at.
   const hasJustJoined = loaded.baseHeight > 0 && loaded.stored?.blocks.length === 0;
   const start = { genesis: rules.genesis, nowMs: options.nowMs ?? 0 };
-  const core = createCore({
+  return createCore({
     rules,
     ...restoreChain(beginning, loaded.stored, archive),
     snapshotHeights: loaded.snapshotHeights,
     damagedHeights: loaded.damagedHeights,
     miner: miner === null ? null : { ...miner, ownBlocks: loaded.ownBlocks, signedUpTo: loaded.signedUpTo },
     mining: options.mining,
-    isDamaged: hasLosses || hasJustJoined || mayHaveLost(loaded, start),
+    isDamaged: hasLosses(raw) || hasJustJoined || mayHaveLost(loaded, start),
     isResyncing: hasJustJoined || needsResync(loaded, start),
     keepBlocks: options.keepBlocks ?? null,
     fromSnapshot: options.fromSnapshot ?? false,
     limits: options.limits ?? {},
+    execute: options.execute,
     rng: createRng(options.randomSeed),
   });
+}
+
+/** Adds the bodies. One that is lost or corrupt leaves no evidence to keep. */
+async function readIgnored(store: ChainStore, ignored: readonly IgnoredBlock[]): Promise<Refusal[]> {
+  const refusals: Refusal[] = [];
+  for (const { node, violation } of ignored) {
+    const block = await nullIfDamaged(store.block(node.height, node.id));
+    if (block !== null) refusals.push({ node, block, violation, source: 'store' });
+  }
+  return refusals;
+}
+
+async function readWindow(raw: RawStore, archive: Archive, options: ReadOptions) {
+  const { loaded, core, ignored } = await startOnValidBranch({
+    load: (ignoredIds) => loadWindow(raw, archive, options, ignoredIds),
+    create: (chosen) => restoreCore(raw, archive, options, chosen),
+    dataDir: options.dataDir,
+  });
+  for (const { node, violation } of ignored) {
+    const { height, idHex: hash, author } = node;
+    options.log?.warn({ height, hash, author, violation }, 'a stored block is invalid: ignoring its branch');
+  }
 
   // After a crash in a deep switch, the start itself adopts the staged branch.
   const { damage, unreadTo, sequence, left } = loaded;
@@ -136,11 +172,12 @@ async function readWindow(raw: RawStore, archive: Archive, options: ReadOptions)
     left !== undefined &&
     left.tipHeight - left.forkHeight >= (options.limits?.reorgDepth ?? MAX_REORG_DEPTH)
   ) {
-    const abandoned = { ...left, atMs: start.nowMs, pending: [] };
+    const abandoned = { ...left, atMs: options.nowMs ?? 0, pending: [] };
     await raw.write(deepForkOperations({ abandoned }), { sync: true });
   }
 
-  return { store: createChainStore(raw, sequence), core, damage, unreadTo };
+  const store = createChainStore(raw, sequence);
+  return { store, core, damage, unreadTo, ignored: await readIgnored(store, ignored) };
 }
 
 export interface OpenChainOptions {
@@ -178,6 +215,7 @@ export async function openChain(given: OpenChainOptions): Promise<OpenChain> {
       fromSnapshot: config.chain.start === 'snapshot',
       limits: { reorgDepth: config.chain.reorgDepth },
       log,
+      dataDir: folder.root,
     });
 
     for (const damage of chain.damage) log.warn({ damage }, 'corrupt record');

@@ -4,7 +4,9 @@ import type { Execution } from '../../../chain/consensus/apply-block.ts';
 import { createGenesisBlock, createGenesisState } from '../../../chain/consensus/genesis.ts';
 import type { ChainStart } from '../../../chain/core/block-tree.ts';
 import type { HeaderArchive } from '../../../chain/core/header-archive.ts';
+import { InvalidStoredBlock } from '../../../chain/core/replay.ts';
 import { emptyReceipts } from '../../../chain/market/context.ts';
+import { violation } from '../../../chain/market/violation.ts';
 import type { GenesisDocument } from '../../../chain/protocol/genesis-file.ts';
 import { deserializeState, type StateStore } from '../../../chain/protocol/state-store.ts';
 import type { Block, SignedHeader } from '../../../chain/protocol/types.ts';
@@ -46,7 +48,7 @@ export function genesisAnchorOf(document: GenesisDocument): GenesisAnchor {
   return { state, block: createGenesisBlock(document.genesis, state, document.nonce) };
 }
 
-/** Throws when the snapshot is not the state that its block committed to. */
+/** Throws `InvalidStoredBlock` when the snapshot is not the state that its block committed to. */
 export function restoreChain(
   begin: GenesisAnchor,
   stored: StoredChain | null,
@@ -71,7 +73,8 @@ export function restoreChain(
   const at = stored.headers.at(-1) ?? archive!.top().signed;
   const restored = deserializeState(stored.snapshot);
   if (restored === null || !equalBytes(restored.root(), at.header.body.stateRoot)) {
-    throw new Error(`the snapshot at height ${at.header.body.height} does not match its block`);
+    const message = 'the stored state after this block has another layout or root in this build';
+    throw new InvalidStoredBlock(at, violation('BLOCK_STATE_ROOT', message));
   }
 
   return {

@@ -98,7 +98,15 @@ async function startNode(world: World) {
 
   const watch = watchMeter({ config, genesis, metering, meterKey, state: market.state });
   const shown = { findMeterFault: () => watch.findFault(0), readMeterCondition: watch.readCondition };
-  const access = { ...node, ...shown, config, dataDir, metering, meterKey } as unknown as NodeAccess;
+  const access = {
+    ...node,
+    ...shown,
+    refusedBlocks: () => [],
+    config,
+    dataDir,
+    metering,
+    meterKey,
+  } as unknown as NodeAccess;
   const monitor = await startWarningMonitor(access, log as never);
 
   async function stop(): Promise<void> {

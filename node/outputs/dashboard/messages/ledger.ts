@@ -32,6 +32,7 @@ export const ledger = {
   },
   notOnChain: 'This block is not on the main chain.',
   notOnChainMeans: 'This node follows another branch, so the contents below do not count here.',
+  refusedBlock: (rule: string) => `This node refused this block, which breaks the rule ${rule}.`,
   missing: {
     deleted: 'This block was dropped from the chain, and has been deleted.',
     dropped: 'This block was dropped from the chain, and this node does not have it.',

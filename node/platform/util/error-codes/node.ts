@@ -4,6 +4,7 @@ import type { ErrorTable } from './categories.ts';
 export const NODE_ERRORS = {
   BLOCK_RECORD_MISSING: ['failure', 'A stored block is missing; the node fetches it from peers.'],
   BLOCK_RECORD_WRONG: ['failure', 'A stored block is corrupt; restart to fetch it from peers.'],
+  BLOCK_REFUSED: ['failure', "A miner's block breaks a rule of this build; see `wattmesh chain compare`."],
   CONFIG_INVALID: ['usage', 'A configuration file or value is invalid.'],
   CONFIG_KEY_UNKNOWN: ['usage', 'Unknown setting; see `wattmesh config show`.'],
   CONFIG_MISSING: ['failure', 'A data folder file is missing; check `--data-dir` or run `init`.'],
@@ -59,6 +60,11 @@ export const NODE_ERRORS = {
   RECEIPTS_RECORD: ['failure', 'Stored receipts do not match their block.'],
   SIGNATURE_SELF_TEST: ['failure', "The Ed25519 library fails the protocol's test vectors."],
   SNAPSHOT_RECORD: ['failure', 'A stored snapshot does not match its block.'],
+  SOLE_MINER_BLOCK_INVALID: [
+    'failure',
+    "A stored block of the chain's only miner breaks a rule of this build.",
+  ],
+  STORED_FINAL_BLOCK_INVALID: ['failure', 'A stored final block breaks a rule of this build.'],
   STORE_CLOSED: ['failure', 'The store is closed.'],
   STORE_DAMAGED: ['failure', 'The store cannot be recovered; move it away to resync from peers.'],
   STORE_IO_FAILED: ['failure', 'A disk read or write failed; check the system log.'],

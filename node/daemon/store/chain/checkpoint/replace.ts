@@ -1,29 +1,27 @@
 /**
- * Replaces a node's database with one that was filled from a checkpoint. Each step is a rename, so a crash leaves either
+ * Replaces a node's database with an empty one, or one filled from a checkpoint. Each step is a rename, so a crash leaves either
  * database whole: DIR.download, when complete, becomes DIR.next, and at the next start DIR.
  */
 import { existsSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { HeaderNode } from '../../../../chain/consensus/header-chain.ts';
 import { followLinks, renameWhenFree, syncDirectory } from '../../../../platform/files/atomic-write.ts';
-import type { Logger } from '../../../../platform/log/logger.ts';
 import { decodeCommit } from '../../../../platform/storage/commit.ts';
 import type { Store, StoreOp } from '../../../../platform/storage/interface.ts';
 import { familyRange, headerKey, heightRange, tipKey } from '../../../../platform/storage/layout.ts';
+import type { StoreLog } from '../../../../platform/storage/level-open.ts';
 import { openLevelStore } from '../../../../platform/storage/level-store.ts';
 import { nullIfDamaged } from '../../../../platform/storage/store-errors.ts';
 
 /** The records that do not follow from the chain. A light node's statements stay behind, since they would have a gap. */
 const KEPT_FAMILIES = ['authored', 'addresses'] as const;
 
-type Log = Pick<Logger, 'info' | 'warn'>;
-
 function rename(from: string, to: string): void {
   renameWhenFree(from, to);
   syncDirectory(dirname(to));
 }
 
-async function withStore<T>(dir: string, log: Log, work: (store: Store) => Promise<T>): Promise<T> {
+async function withStore<T>(dir: string, log: StoreLog, work: (store: Store) => Promise<T>): Promise<T> {
   const store = await openLevelStore(dir, { log });
   try {
     return await work(store);
@@ -35,7 +33,7 @@ async function withStore<T>(dir: string, log: Log, work: (store: Store) => Promi
 /** Fills a new database beside that in `link`. It is kept for the next start only if `fill` returns true. */
 export async function prepareReplacement(
   link: string,
-  log: Log,
+  log: StoreLog,
   fill: (store: Store) => Promise<boolean>,
 ): Promise<boolean> {
   const dir = followLinks(link);
@@ -71,25 +69,41 @@ async function listKeptRecords(store: Store): Promise<StoreOp[]> {
   return ops;
 }
 
+/** Copies the kept records into the database `next`, which is created if absent. Returns the old one's new path. */
+async function moveAside(dir: string, next: string, log: StoreLog): Promise<string> {
+  const commit = await withStore(dir, log, async (old) => {
+    const kept = await listKeptRecords(old);
+    await withStore(next, log, (store) => store.write(kept, { sync: true }));
+    return nullIfDamaged(old.get(tipKey()));
+  });
+
+  let aside = `${dir}.until-${(commit && decodeCommit(commit))?.tipHeight ?? 0}`;
+  while (existsSync(aside)) aside += '.again';
+  rename(dir, aside);
+  return aside;
+}
+
 /** Call before the database in `link` is opened. Does nothing unless a replacement is ready. */
-export async function finishReplacement(link: string, log: Log): Promise<void> {
+export async function finishReplacement(link: string, log: StoreLog): Promise<void> {
   const dir = followLinks(link);
   const next = `${dir}.next`;
   if (!existsSync(next)) return;
 
   // The guards are copied now, because the miner may have signed until it stopped.
   if (existsSync(dir)) {
-    const commit = await withStore(dir, log, async (old) => {
-      const kept = await listKeptRecords(old);
-      await withStore(next, log, (store) => store.write(kept, { sync: true }));
-      return nullIfDamaged(old.get(tipKey()));
-    });
-
-    let aside = `${dir}.until-${(commit && decodeCommit(commit))?.tipHeight ?? 0}`;
-    while (existsSync(aside)) aside += '.again';
-    rename(dir, aside);
+    const aside = await moveAside(dir, next, log);
     log.warn({ aside }, 'the node continues from its checkpoint; its earlier blocks were moved aside');
   }
 
   rename(next, dir);
+}
+
+/** Replaces a stopped node's database with one that holds only the kept records. Returns the old one's new path. */
+export async function emptyDatabase(link: string, log: StoreLog): Promise<string> {
+  const dir = followLinks(link);
+  const next = `${dir}.next`;
+
+  const aside = await moveAside(dir, next, log);
+  rename(next, dir);
+  return aside;
 }

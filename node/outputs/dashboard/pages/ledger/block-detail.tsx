@@ -75,12 +75,18 @@ function Neighbours({ block: { height, parent, mainChain, asOf } }: { block: Blo
   );
 }
 
-function OffChain({ block: { height, asOf } }: { block: Block }) {
+function OffChain({ block: { height, refusal, asOf } }: { block: Block }) {
   return (
     <div className="notice" role="status">
-      <p>
-        <strong>{text.notOnChain}</strong> {text.notOnChainMeans}
-      </p>
+      {refusal === undefined ? (
+        <p>
+          <strong>{text.notOnChain}</strong> {text.notOnChainMeans}
+        </p>
+      ) : (
+        <p style={{ overflowWrap: 'anywhere' }}>
+          <strong>{text.refusedBlock(refusal.rule)}</strong> <code>{refusal.message}</code>
+        </p>
+      )}
       <p>
         <MainChainLink height={height} tipHeight={asOf.height} />
       </p>
