@@ -8,6 +8,7 @@ export const ENVIRONMENT_VARIABLES = {
   WATTMESH_SMTP_PASSWORD: 'Password of the mail server, for `billing send`.',
   WATTMESH_DEBUG: '`1` prints the stack trace of an error.',
   WATTMESH_SOURCE: 'In a checkout, `1` runs the TypeScript sources instead of the bundles.',
+  WATTMESH_KEEP: "`1` keeps the temporary folder of every testnet of the test kit, not only a failed test's.",
   WATTMESH_BROWSER: 'In a checkout, the path of Chromium for tests and screenshots.',
   WATTMESH_IMAGE: 'Container image of the Compose files; default `wattmesh`.',
   WATTMESH_GENESIS_TIME: 'Start of the chain of a testnet in Compose, such as `2027-01-01T12:00:00Z`.',

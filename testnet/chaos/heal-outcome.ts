@@ -101,9 +101,11 @@ export function compareSides(before: LabNetwork, after: LabNetwork): { sides: Si
 /** Finds the lost blocks in a history, since the first of the link faults that were healed last. */
 export function findLosses(events: readonly TestnetEvent[]): TestnetEvent[] {
   const isLinkFault = ({ type, fault, nodes }: TestnetEvent): boolean =>
-    type === 'fault' && fault !== 'skew' && nodes.length === 0;
+    type === 'fault' &&
+    fault !== 'skew' &&
+    (nodes.length === 0 || fault === 'ban' || fault === 'automatic-ban');
   const endsLinkFaults = ({ type, text }: TestnetEvent): boolean =>
-    text === 'heal' || type === 'save' || text.startsWith('stopped with the testnet');
+    text.startsWith('heal') || type === 'save' || text.startsWith('stopped with the testnet');
 
   const earlier = events.slice(0, events.findLastIndex(isLinkFault) + 1);
   const healed = earlier.findLastIndex(endsLinkFaults);

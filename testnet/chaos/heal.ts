@@ -1,4 +1,5 @@
 /** Heals a testnet, waits for one chain, and finds out what became of the losing sides' blocks and transactions. */
+
 import { callOf } from '../../node/daemon/rpc/client-pool.ts';
 import type { LabNetwork } from '../../node/daemon/rpc/schema/lab.ts';
 import { hasManualClock } from '../../node/daemon/testnet-support/paced-file.ts';
@@ -8,8 +9,10 @@ import { ignoreFailure } from '../checks/patient-call.ts';
 import { readHistory } from '../launcher/history/history.ts';
 import type { Testnet } from '../launcher/state.ts';
 import { createTimeSource, type TimeSource } from '../network/clock/manual-clock.ts';
+import type { Healed } from '../network/injector.ts';
 import type { Network } from '../network/network.ts';
 import { askOutcome, type TransactionOutcome } from '../network/outcomes.ts';
+import { describeBanSplit } from '../network/sides.ts';
 import { waitUntil } from '../setup/wait.ts';
 import {
   compareSides,
@@ -95,20 +98,33 @@ async function awaitFates(
   return sent.map((transaction) => ({ ...transaction, fate: FATES[outcomes.get(transaction.id)!] }));
 }
 
+/** No wait ends a split by bans that `heal` has left. Throws CHECK_FAILED. */
+function requireNoBanSplit(testnet: Testnet): void {
+  const split = describeBanSplit(testnet);
+  if (split === null) return;
+
+  throw new WattmeshError({
+    code: 'CHECK_FAILED',
+    message: `the links are healed, but ${split.fault}`,
+    remedy: `to join two sides: ${split.command}`,
+  });
+}
+
 /** Removes the link faults, calls `onHealed`, and waits for the outcome. Throws CHECK_FAILED if the nodes stay apart. */
 export async function healAndWait(
   { testnet, faults, start }: Network,
-  onHealed: (silent: string[]) => void,
+  onHealed: (healed: Healed) => void,
   time = createTimeSource(testnet, start.signal),
-): Promise<{ silent: string[]; outcome: HealOutcome }> {
+): Promise<Healed & { outcome: HealOutcome }> {
   const survey = createSurvey(testnet.dir);
   const bodies: Bodies = new Map();
   const before = await survey();
   await readBodies(before, bodies);
 
   const startMs = performance.now();
-  const { silent } = await faults.heal();
-  onHealed(silent);
+  const healed = await faults.heal();
+  onHealed(healed);
+  requireNoBanSplit(testnet);
 
   const united = async () => {
     const after = await survey();
@@ -147,7 +163,7 @@ export async function healAndWait(
   const unreadBlocks = droppedBlocks - read.length;
   const losses = sides.length < 2 ? [] : findLosses(readHistory(testnet).events);
   return {
-    silent,
+    ...healed,
     outcome: {
       durationMs,
       height,

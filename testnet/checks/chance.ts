@@ -172,5 +172,8 @@ export function findObstacle(
     if (isLongEnough(evidence, sending, row, faults)) return null;
   }
 
-  return chooseWeightiest(evidence, causes) ?? { text: `blocks reached ${sender.name} late`, isTotal: false };
+  // Late blocks without a fault are put down to a busy machine, unless an automatic ban may have held them up.
+  const hadBan = listDuring(evidence.automaticBans, { fromMs: sentMs, untilMs }).length > 0;
+  const lag = hadBan ? null : { text: `blocks reached ${sender.name} late`, isTotal: false };
+  return chooseWeightiest(evidence, causes) ?? lag;
 }

@@ -59,9 +59,9 @@ it('names guests, and a partition that the connections do not show', () => {
   const cutFrom = (peer) => [{ name: 'partition', drop: true, peers: [peer] }];
 
   expect(findGuests(nodes)).toEqual([{ peerId: 'mine', nodes: ['n01', 'n02'] }]);
-  expect(describeFaults(nodes, { links: { n01: cutFrom('n02'), n02: cutFrom('n01') }, skewsMs: {} })).toEqual(
-    ['partition in force: n01; n02'],
-  );
+  expect(
+    describeFaults(nodes, { links: { n01: cutFrom('n02'), n02: cutFrom('n01') }, skewsMs: {}, bans: [] }),
+  ).toEqual(['partition in force: n01; n02']);
 });
 
 it('a feeder check that passes says where it stopped', () => {

@@ -23,6 +23,7 @@ const FEEDER = "the feeder's meter agrees with the members' in most steps";
 const LOST = 'no transaction was lost';
 const WRITES = 'every acknowledged transaction is in a block, or has a confirmed reason';
 const FINAL_HEIGHTS = 'no node with an intact store takes back a final block';
+const BANS = 'no node banned another by itself';
 const GOSSIP = 'gossip carries blocks and transactions to every full node';
 const INTENTS = 'intents reach their own and the previous neighbourhood';
 const LEARNING = "negotiators learn the auction's prices";
@@ -41,6 +42,7 @@ function judge(...plants) {
   const seen = JSON.parse(RECORDING);
   // The recording's release served neither bugs nor intents.
   for (const { activity } of seen.nodes) Object.assign(activity, { bugs: [], intents: inventIntents() });
+  for (const { activity } of seen.nodes) activity.history.automaticBans = [];
   for (const plant of plants) plant(seen);
 
   const checks = [...judgeObservation(seen.observation, seen.manifest.nodes).checks, ...judgeRun(seen)];
@@ -126,6 +128,15 @@ const follow =
       }));
   };
 
+/** n01 bans n02 by itself, or another peer. */
+const ban = (fromSeconds, untilSeconds, peerId) => (seen) =>
+  historyOf(seen, 0).automaticBans.push({
+    peerId: peerId ?? secondNode(seen).peerId,
+    reason: 'planted',
+    fromMs: at(fromSeconds),
+    untilMs: at(untilSeconds),
+  });
+
 const FULL = [0, 1, 2, 3];
 const BYPASSED = { sizeMs: 0, isBypassed: true };
 const UNRELATED = {
@@ -169,6 +180,7 @@ const PLANTS = {
   [LOST]: omit,
   [WRITES]: acknowledge({ isHeld: false }),
   [FINAL_HEIGHTS]: fall(false),
+  [BANS]: ban(1, 2),
   [GOSSIP]: deafen('authors', [0, 2, 3]),
   [INTENTS]: set(({ nodes }) => nodes[1].activity.intents.steps, { heard: [] }),
   [LEARNING]: set(({ nodes }) => nodes[1].activity.intents.steps, { hasLearnt: false }),
@@ -735,5 +747,25 @@ describe('what an agent withheld', () => {
     ['beside a lost contract', 'failed', [withhold('ORDER_CREDIT'), loseContract]],
   ])('%s has %s', (_, status, plants) => {
     expect(judge(...plants).get(ORDERS).status).toBe(status);
+  });
+});
+
+describe('an automatic ban', () => {
+  it('fails no check if it is of a guest, or ended before the watch began', () => {
+    const watchFrom = (seconds) => set((seen) => seen, { sinceMs: at(seconds) });
+
+    expect(judge(ban(1, 2, 'guest')).get(BANS).status).toBe('passed');
+    expect(judge(ban(1, 2), watchFrom(3)).get(BANS).status).toBe('passed');
+    expect(judge(ban(1, 2), watchFrom(2)).get(BANS)).toMatchObject({
+      status: 'failed',
+      detail: 'n01 banned n02 (planted)',
+    });
+  });
+
+  it('is no excuse for the blocks that it held up', () => {
+    const late = [omit, follow(0, 200)];
+
+    expect(judge(...late).get(LOST).status).not.toBe('failed');
+    expect(judge(...late, ban(0, 200)).get(LOST).status).toBe('failed');
   });
 });

@@ -141,8 +141,8 @@ function checkLedger({ ledger, height }: Verification): Check {
 }
 
 /**
- * Turns the nodes' verification of the chain into checks. `stopped` names the processes that were stopped on purpose,
- * and were not asked.
+ * Turns the nodes' verification of the chain into checks. `stopped` names the processes that are down, and were not
+ * asked. One of them that has exited by itself fails the first check.
  */
 export function judgeVerification(
   verification: Verification,
@@ -152,15 +152,18 @@ export function judgeVerification(
   const { nodes, height } = verification;
   const silent = listNodes(nodes.filter(({ finalHeight }) => finalHeight === null));
   const unfinalised = listNodes(nodes.filter(({ finalHeight }) => finalHeight === 0));
-  const exited = failures.find(({ name, exit }) => exit !== undefined && silent.includes(name));
-  const cause = exited === undefined ? '' : `; ${exited.name} ${exited.exit}`;
+  const exited = failures.filter(
+    ({ name, exit }) => exit !== undefined && (silent.includes(name) || stopped.includes(name)),
+  );
+  const missing = [...new Set([...silent, ...exited.map(({ name }) => name)])];
+  const cause = exited[0] === undefined ? '' : `; ${exited[0].name} ${exited[0].exit}`;
 
   return [
     concludeCheck('every node answers', {
       observed: nodes.length,
-      evidence: `${nodes.length} nodes${stopped.length > 0 ? `; stopped on purpose: ${listNames(stopped)}` : ''}`,
-      failure: silent.length > 0 && `no response from ${listNames(silent)}${cause}`,
-      nodes: silent,
+      evidence: `${nodes.length} nodes${stopped.length > 0 ? `; down: ${listNames(stopped)}` : ''}`,
+      failure: missing.length > 0 && `no response from ${listNames(missing)}${cause}`,
+      nodes: missing,
       heights: [height],
     }),
     concludeCheck('some block is final', {

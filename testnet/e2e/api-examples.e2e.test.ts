@@ -28,6 +28,7 @@ const SOURCES = {
   simulateNetwork: 'node/library/simulate-network.ts',
   verifyProof: 'node/library/proof.ts',
   startTestnet: 'testnet/kit/index.ts',
+  withTestnet: 'testnet/kit/index.ts',
   ClearingRule: 'node/library/plugins.ts',
   Controller: 'node/home/agent/controller/interface.ts',
   NegotiationStrategy: 'node/library/plugins.ts',
@@ -134,6 +135,10 @@ it('runs plan', async () => {
 it('runs startTestnet', async () => {
   const [, height] = /^height (\d+)\n$/.exec(await runNode([saveExample('startTestnet')]));
   expect(Number(height)).toBeGreaterThan(2);
+});
+
+it('runs withTestnet', async () => {
+  expect(await runNode([saveExample('withTestnet')])).toBe('passed\n');
 });
 
 it('runs Scenario and createClient', async () => {

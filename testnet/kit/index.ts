@@ -1,6 +1,7 @@
 /** The public API of `wattmesh/testnet`: docs/guides/test-kit.md. */
 import type { Testnet, TestnetOptions } from './interface.ts';
 import { startRemote } from './remote.ts';
+import { runTest } from './run-test.ts';
 
 export type { TestnetBlock, TestnetEvent, TestnetHistory } from '../launcher/history/events.ts';
 export type {
@@ -30,6 +31,25 @@ export type {
  * }
  * ```
  */
-export function startTestnet(options: TestnetOptions = {}): Promise<Testnet> {
-  return startRemote(options);
+export async function startTestnet(options: TestnetOptions = {}): Promise<Testnet> {
+  return (await startRemote(options)).net;
+}
+
+/**
+ * Starts a testnet like `startTestnet`, runs your test on it, and closes it. If the test throws, the folder is kept, and
+ * this rejects with an error that names it and has the original as its `cause`.
+ *
+ * @example
+ * ```js
+ * import { withTestnet } from 'wattmesh/testnet';
+ *
+ * const { status } = await withTestnet({ miners: 1, prosumers: 0, warmUpDays: 0 }, async (net) => {
+ *   await net.advance({ steps: 2 });
+ *   return net.check({ assert: true });
+ * });
+ * console.log(status);
+ * ```
+ */
+export function withTestnet<T>(options: TestnetOptions, test: (net: Testnet) => T | Promise<T>): Promise<T> {
+  return runTest(options, test);
 }

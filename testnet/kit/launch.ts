@@ -1,4 +1,5 @@
 /** Starts, saves and closes the network of `startTestnet`. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,6 +14,7 @@ import { copySaved, saveNetwork } from '../network/save.ts';
 import { overrideSettings } from '../setup/node-settings.ts';
 import { createHandle, listNamedNodes, parseArgument } from './handle.ts';
 import type { Testnet, TestnetOptions } from './interface.ts';
+import { keepFolder, TEMPORARY_PREFIX } from './kept-folders.ts';
 import { nameLogs, watchFailures } from './logs.ts';
 import { findNode, type NamedNode } from './names.ts';
 import { checkTestnetOptions, loadDescription } from './options.ts';
@@ -71,30 +73,56 @@ async function openNetwork(
   };
 }
 
+export interface LaunchedKit {
+  net: Omit<Testnet, symbol>;
+  nodes: NamedNode[];
+  /** Stops the processes, and leaves the folder to `close`. */
+  halt(): Promise<void>;
+  /** Has `close` keep the folder. */
+  keep(): void;
+}
+
 /** Launches the kit's testnet. `signal` stands in for the caller's, which cannot enter this thread. */
-export async function launchKit(
-  options: TestnetOptions,
-  signal: AbortSignal,
-): Promise<{ net: Omit<Testnet, symbol>; nodes: NamedNode[] }> {
+export async function launchKit(options: TestnetOptions, signal: AbortSignal): Promise<LaunchedKit> {
   checkTestnetOptions(options);
 
-  const dir = options.dir ?? mkdtempSync(join(tmpdir(), 'wattmesh-testnet-'));
-  let isKept = options.dir !== undefined;
-  const removeFolder = (): void => {
-    if (!isKept) rmSync(dir, { recursive: true, force: true });
+  const dir = options.dir ?? mkdtempSync(join(tmpdir(), TEMPORARY_PREFIX));
+  let isKept = process.env.WATTMESH_KEEP === '1';
+  const keep = (): void => {
+    isKept = true;
+  };
+  const releaseFolder = (): void => {
+    if (options.dir !== undefined) return;
+
+    if (isKept) keepFolder(dir);
+    else rmSync(dir, { recursive: true, force: true });
   };
 
   const { network, opened } = await openNetwork(options, dir, signal).catch((error: unknown) => {
-    removeFolder();
+    releaseFolder();
     throw error;
   });
+
+  let isLost: boolean | undefined;
+  const halt = async (): Promise<void> => {
+    // Whatever stands at the path of a lost folder is not ours.
+    isLost ??= checkFolder(dir) !== null;
+
+    // It ends the waits in progress, as after a test's timeout, and their failure keeps the folder.
+    await network.close();
+  };
+  const close = async (): Promise<void> => {
+    await halt();
+    if (!isLost) releaseFolder();
+  };
 
   try {
     await network.launch(opened);
     await advance(network, { blocks: 0 });
   } catch (error) {
     // The folder stays, because the error points to its logs.
-    await network.close();
+    keep();
+    await close();
     throw nameLogs(error, network.testnet.dir);
   }
 
@@ -110,17 +138,8 @@ export async function launchKit(
   const net = {
     ...handle,
     ...createWorld(network, handle),
-    ...watchFailures(waits, handle.dir, () => {
-      isKept = true;
-    }),
-    async close() {
-      // Whatever stands at the path of a lost folder is not ours.
-      isKept ||= checkFolder(dir) !== null;
-
-      // It ends the waits in progress, as after a test's timeout, and their failure keeps the folder.
-      await network.close();
-      removeFolder();
-    },
+    ...watchFailures(waits, handle.dir, keep),
+    close,
   };
-  return { net, nodes: listNamedNodes(network.testnet) };
+  return { net, nodes: listNamedNodes(network.testnet), halt, keep };
 }

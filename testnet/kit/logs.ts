@@ -14,7 +14,7 @@ export function nameLogs(error: unknown, dir: string): unknown {
   const { code, message, remedy, details } = error;
   return new WattmeshError({
     code,
-    message: `${message}; the logs are in ${dir}`,
+    message: `${message}${code === 'CHECK_FAILED' ? '\n' : '; '}the logs are in ${dir}`,
     remedy,
     details: { ...details, logs: dir },
   });

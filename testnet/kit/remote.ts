@@ -33,6 +33,7 @@ const ARGUMENTS: Record<Exclude<NetMethod, 'close'>, number> = {
   blackHole: 1,
   throttle: 2,
   heal: 0,
+  expectExit: 1,
   kill: 1,
   stop: 1,
   corrupt: 2,
@@ -180,7 +181,15 @@ function detachSignal(options: TestnetOptions): { sent: unknown; signal?: AbortS
     : { sent: options };
 }
 
-export async function startRemote(options: TestnetOptions): Promise<Testnet> {
+export interface Remote {
+  net: Testnet;
+  /** Stops the processes, and leaves the folder to `close`. */
+  halt(): Promise<void>;
+  /** Has `close` keep the folder. */
+  keep(): Promise<void>;
+}
+
+export async function startRemote(options: TestnetOptions): Promise<Remote> {
   const { sent, signal } = detachSignal(options);
   await refreshBuild(dirname(findBuild()));
   signal?.throwIfAborted();
@@ -202,7 +211,7 @@ export async function startRemote(options: TestnetOptions): Promise<Testnet> {
     (...args: unknown[]) => owner.ask(name as NetMethod, ...args.slice(0, count)),
   ]);
 
-  return {
+  const net: Testnet = {
     ...(Object.fromEntries(methods) as Pick<Testnet, keyof typeof ARGUMENTS>),
     dir,
     nodes: nodes.map(({ node, url }) => ({ name: node, url, dataDir: nodeFolder(dir, node) })),
@@ -210,4 +219,5 @@ export async function startRemote(options: TestnetOptions): Promise<Testnet> {
     close,
     [Symbol.asyncDispose]: close,
   };
+  return { net, halt: () => owner.ask('halt'), keep: () => owner.ask('keep') };
 }

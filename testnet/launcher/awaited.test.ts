@@ -4,6 +4,7 @@ import { expect, it, vi } from 'vitest';
 import * as listing from '../../node/daemon/testnet-support/listing.ts';
 import { scriptTestnet } from '../testing/scripted-testnet.ts';
 import { listAwaited } from './awaited.ts';
+import { listHomes } from './locate.ts';
 
 const cut = (...peers) => [{ name: 'partition', drop: true, peers }];
 
@@ -21,7 +22,10 @@ it.each([
     peerId: node.name,
     paused: paused.includes(node.name),
   }));
-  vi.spyOn(listing, 'listLocalTestnet').mockReturnValueOnce({ nodes, faults: { links, skewsMs: {} } });
+  vi.spyOn(listing, 'listLocalTestnet').mockReturnValueOnce({
+    nodes,
+    faults: { links, skewsMs: {}, bans: [] },
+  });
 
   const awaited = listAwaited(testnet).map(({ name, peers }) => (peers ? `${name}:${peers}` : name));
   vi.restoreAllMocks();
@@ -37,12 +41,8 @@ it.each([
   mkdirSync(folder, { recursive: true });
   writeFileSync(
     join(folder, 'peers.json'),
-    JSON.stringify({ added: [], bans: [{ peerId: 'n02', untilMs }] }),
+    JSON.stringify({ added: [], bans: [{ peerId: listHomes(testnet)[1].peerId, untilMs }] }),
   );
 
-  const nodes = testnet.manifest.nodes.map((node) => ({ ...node, peerId: node.name, paused: false }));
-  vi.spyOn(listing, 'listLocalTestnet').mockReturnValueOnce({ nodes, faults: { links: {}, skewsMs: {} } });
-
   expect(listAwaited(testnet).map(({ peers }) => peers)).toEqual(expected);
-  vi.restoreAllMocks();
 });

@@ -1,10 +1,9 @@
 /** Which nodes a start can wait for, under the faults that it leaves in place. */
+import { indexBans } from '../../node/daemon/testnet-support/ban-links.ts';
 import { hasSlowLinks } from '../../node/daemon/testnet-support/faults-file.ts';
 import { listLocalTestnet } from '../../node/daemon/testnet-support/listing.ts';
 import { canLink, listCutPeers } from '../../node/daemon/testnet-support/reach.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
-import { dataFolder } from '../../node/inputs/config/data-folder.ts';
-import { readPeersFile } from '../../node/inputs/config/peers-file.ts';
 import { readRunningFile } from '../../node/inputs/config/running-file.ts';
 import type { Addresses } from './launcher.ts';
 import type { Testnet } from './state.ts';
@@ -17,12 +16,6 @@ function listUrls({ dir, manifest }: Testnet): Addresses {
   }));
 }
 
-/** The peers that `peers ban` keeps away from a node. */
-function listBanned({ dir }: Testnet, name: string): string[] {
-  const { bans } = readPeersFile(dataFolder(nodeFolder(dir, name)).peers);
-  return bans.filter(({ untilMs }) => untilMs === null || Date.now() < untilMs).map(({ peerId }) => peerId);
-}
-
 /**
  * Lists the nodes that a start waits for until they have peers: all of them, unless a fault or ban remains. Then
  * only those count that can answer and can reach a full node. One peer is enough, because a node may know no other
@@ -30,10 +23,9 @@ function listBanned({ dir }: Testnet, name: string): string[] {
  */
 export function listAwaited(testnet: Testnet): Addresses {
   const { nodes, faults } = listLocalTestnet(testnet.dir);
-  const { links, skewsMs } = faults;
+  const { links, skewsMs, bans } = faults;
   const isFaultless =
-    !nodes.some(({ name, paused }) => paused || listBanned(testnet, name).length > 0) &&
-    Object.keys({ ...links, ...skewsMs }).length === 0;
+    !nodes.some(({ paused }) => paused) && bans.length + Object.keys({ ...links, ...skewsMs }).length === 0;
   if (isFaultless) return listUrls(testnet);
 
   // A handshake may time out on a slow link.
@@ -43,11 +35,14 @@ export function listAwaited(testnet: Testnet): Addresses {
       name,
       peerId: peerId ?? '',
       isLight: roles.includes('light'),
-      cutOff: new Set([...listCutPeers(faults, name), ...listBanned(testnet, name)]),
+      cutOff: new Set(listCutPeers(faults, name)),
       skewMs: skewsMs[name] ?? 0,
     }));
+  const isBanned = indexBans(bans);
   const linked = vertices.filter((node) =>
-    vertices.some((other) => other !== node && !other.isLight && canLink(node, other)),
+    vertices.some(
+      (other) => other !== node && !other.isLight && canLink(node, other) && !isBanned(node, other),
+    ),
   );
 
   return listUrls(testnet).flatMap((address) =>

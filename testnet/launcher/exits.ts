@@ -1,12 +1,14 @@
 /** Explains from a node's folder why its process has ended. */
+
 import { statSync } from 'node:fs';
-import { listStopped } from '../../node/daemon/testnet-support/stop-marks.ts';
+import { isMarkedPaused, listStopped } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { processFolder } from '../../node/inputs/community/folder.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { readRunningFile } from '../../node/inputs/config/running-file.ts';
 import { findLocation } from '../../node/platform/log/bug-record.ts';
 import { outputPath } from './launcher.ts';
 import { createLineReader, parseLogLine } from './log-lines.ts';
+import { findEnding } from './processes.ts';
 import { readNodeProcess } from './state.ts';
 
 export interface Exit {
@@ -19,6 +21,8 @@ export interface Exit {
   text: string;
 }
 
+/** A program causes these itself. SIGKILL is not among them, although the system also sends it for lack of memory. */
+const CRASH_SIGNALS = ['SIGSEGV', 'SIGBUS', 'SIGILL', 'SIGFPE', 'SIGABRT', 'SIGTRAP', 'SIGSYS'];
 const TAIL_BYTES = 262_144;
 
 const readTail = (path: string): string[] => createLineReader(path, TAIL_BYTES).read();
@@ -65,7 +69,12 @@ export function explainExit(dir: string, name: string): Exit | null {
   const error =
     started && (findLoggedError(folder, started.startedMs) ?? findPrintedError(folder, started.startedMs));
   if (error) return error;
-  if (listStopped(dir, [{ name }]).includes(name)) return { cause: 'command', text: 'stopped by a command' };
+
+  const signal = (started && findEnding(started)?.signal) ?? '';
+  if (CRASH_SIGNALS.includes(signal)) return { cause: 'error', text: `crashed with ${signal}` };
+
+  const isStopped = listStopped(dir, [{ name }]).includes(name) && !isMarkedPaused(folder, started?.pid ?? 0);
+  if (isStopped) return { cause: 'command', text: 'stopped by a command' };
   if (started === null) return null;
 
   // An orderly stop removes this file.

@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { readFileSync, rmSync } from 'node:fs';
 import { writeNodeFolder } from '../../node/daemon/setup/node-folder.ts';
+import { keepJournal } from '../../node/daemon/testnet-support/actions.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import {
   type Manifest,
@@ -17,7 +18,6 @@ import { seedAddresses } from '../setup/folders.ts';
 import { drawNewHome, writeNewcomerFolder } from '../setup/newcomer.ts';
 import { reservePortsAfter } from '../setup/ports.ts';
 import { shutDownNode } from './control.ts';
-import { keepJournal } from './history/record.ts';
 import { requireNode } from './locate.ts';
 import type { Testnet } from './state.ts';
 

@@ -1,13 +1,14 @@
 /** Reads from a local testnet's folders what a node that has exited can no longer tell over RPC. */
-import { nodeFolder } from '../../node/inputs/community/folder.ts';
+
+import { METERS, nodeFolder } from '../../node/inputs/community/folder.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { checkFolder } from '../../node/platform/files/folder-watch.ts';
 import { readBugs } from '../../node/platform/log/bug-record.ts';
 import { hasCode, WattmeshError } from '../../node/platform/util/errors.ts';
 import type { NodeFailures } from '../checks/bugs.ts';
+import { listDeaths, listExited } from '../launcher/deaths.ts';
 import { explainExit, findFailure } from '../launcher/exits.ts';
 import { readNodeProcess, type Testnet } from '../launcher/state.ts';
-import { listExited } from './injector.ts';
 
 export function readFailures(testnet: Testnet): NodeFailures[] {
   const { dir, manifest } = testnet;
@@ -18,6 +19,11 @@ export function readFailures(testnet: Testnet): NodeFailures[] {
     bugs: readBugs(nodeFolder(dir, name)),
     exit: (exited.includes(name) ? explainExit(dir, name) : null)?.text,
   }));
+}
+
+/** The nodes that have exited by themselves. A run or report leaves them out, and fails one check for them. */
+export function listDeadNodes(testnet: Testnet): string[] {
+  return listDeaths(testnet).flatMap(({ name }) => (name === METERS ? [] : name));
 }
 
 /** Lists the nodes that a bug has stopped, including those whose process runs on for other nodes. */

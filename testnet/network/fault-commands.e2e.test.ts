@@ -10,6 +10,7 @@ import { listStopped, wasCorrupted } from '../../node/daemon/testnet-support/sto
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import { writeManifest } from '../../node/inputs/community/manifest-file.ts';
 import { killNode, stopTestnet } from '../launcher/control.ts';
+import { listExited } from '../launcher/deaths.ts';
 import * as pauseGuard from '../launcher/pause-guard.ts';
 import * as processes from '../launcher/processes.ts';
 import { startBase } from '../launcher/start-base.ts';
@@ -22,7 +23,6 @@ import {
 } from '../launcher/state.ts';
 import { installFakeNodes } from '../testing/fake-testnet.ts';
 import { drawFlips } from './corrupt.ts';
-import { listExited } from './injector.ts';
 import { ownNetwork } from './network.ts';
 import { listSides } from './sides.ts';
 
@@ -355,7 +355,7 @@ describe('links', () => {
       { delayMs: 7 },
     ]);
 
-    expect(await type('heal --json')).toEqual({ silent: [] });
+    expect(await type('heal --json')).toEqual({ silent: [], remainingBans: [] });
     expect(readLinks()).toEqual(forAll({ rules: [] }));
     expect(readSkews()).toEqual({ ...forAll({ skewMs: 0 }), n05: { skewMs: 1000 } });
 

@@ -21,6 +21,7 @@ import { ANY_PEER, EXCEPT, type LinkRule } from '../../node/platform/p2p/faults/
 import { hasCode, WattmeshError } from '../../node/platform/util/errors.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
 import { adminCall, notRunningError, sharersOf } from '../launcher/control.ts';
+import { listDown } from '../launcher/deaths.ts';
 import { requireNode } from '../launcher/locate.ts';
 import { guardPaused } from '../launcher/pause-guard.ts';
 import { type ProcessRecord, signalProcess, waitForExit } from '../launcher/processes.ts';
@@ -64,7 +65,7 @@ export function listCutOff(testnet: Testnet): string[] {
     rules.some((rule) => rule.drop && !isGuestRule(rule)),
   );
   const connected = cut.length === 0 ? [] : listConnected(testnet);
-  const absent = listStopped(testnet.dir, testnet.manifest.nodes);
+  const absent = listDown(testnet);
   return cut.flatMap(([name]) => (connected.includes(name) || absent.includes(name) ? [] : name));
 }
 

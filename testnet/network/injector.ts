@@ -1,9 +1,11 @@
 /** Injects faults into a testnet's processes, and remembers them so that they can be undone. */
+
 import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import pRetry from 'p-retry';
+import { type Ban, describeBans } from '../../node/daemon/testnet-support/ban-links.ts';
 import { type Faults, faultsPath, readFaults } from '../../node/daemon/testnet-support/faults-file.ts';
-import { journalPath } from '../../node/daemon/testnet-support/journal.ts';
+import { listLocalTestnet } from '../../node/daemon/testnet-support/listing.ts';
 import {
   clearCorruptionMark,
   clearStopMark,
@@ -13,7 +15,9 @@ import {
 } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { METERS, processFolder } from '../../node/inputs/community/folder.ts';
 import { hasCode, WattmeshError } from '../../node/platform/util/errors.ts';
+import { liftAutomaticBans } from '../launcher/bans.ts';
 import { adminCall, killNode, notRunningError, shutDownNode } from '../launcher/control.ts';
+import { type Death, describeExit, listDeaths, listExited } from '../launcher/deaths.ts';
 import { runningMeters } from '../launcher/meters.ts';
 import type { ProcessRecord } from '../launcher/processes.ts';
 import { restartNode } from '../launcher/restart.ts';
@@ -22,13 +26,20 @@ import { STOP_GRACE_MS } from '../launcher/up.ts';
 import { corruptFiles, type Flip, moveDatabaseAway } from './corrupt.ts';
 import * as faults from './faults.ts';
 import { listRunning, type NetworkParts } from './parts.ts';
-import { beginAction, describeFault, type FaultEvent } from './recorder.ts';
+import { beginAction, describeFault, type FaultEvent, recordDeaths } from './recorder.ts';
+import { listSplittingBans } from './sides.ts';
 
 /** A port may linger for a moment after its process. */
 const PORT_LIMIT_MS = 5000;
 /** A node that is syncing on a busy machine can take longer than one call's timeout. */
 const ANSWER_LIMIT_MS = 120_000;
 const RETRY_MS = 250;
+
+export interface Healed {
+  silent: string[];
+  /** Those of the owners, and the automatic ones of silent nodes. */
+  remainingBans: readonly Ban[];
+}
 
 interface StartChoices {
   /** Moves away a database that the node reports as unusable. */
@@ -54,11 +65,14 @@ export interface Injector {
     options: { oneWay: boolean },
   ): Promise<faults.ImposedFaults>;
   connect(links: readonly (readonly string[])[]): Promise<faults.ImposedFaults>;
-  heal(): Promise<{ silent: string[] }>;
+  /** Removes the link faults, and the automatic bans between the testnet's nodes. */
+  heal(): Promise<Healed>;
   slow(name: string, slowness: faults.Slowness): Promise<void>;
   throttle(name: string, kbitPerSecond: number): Promise<void>;
   blackHole(name: string): Promise<void>;
   skew(name: string, skewMs: number): Promise<void>;
+  /** Records and reports the processes that have died since the last call. */
+  noteDeaths(): Promise<void>;
   /** Keeps trying to send the stored faults to nodes that did not respond. */
   insist(names: readonly string[]): Promise<void>;
   /** Has `undo` restart a node that runs with a temporary setting. */
@@ -77,10 +91,35 @@ interface State extends NetworkParts {
   idle: Set<string>;
   altered: Set<string>;
   changes: { before: Faults; after: Faults }[];
+  /** The start time of each node's last process whose death was reported. */
+  reportedDeaths: Map<string, number>;
+}
+
+async function noteDeaths(state: State): Promise<void> {
+  const { testnet, reportedDeaths } = state;
+  const isNew = ({ name, process }: Death): boolean => reportedDeaths.get(name) !== process.startedMs;
+  if (!listDeaths(testnet).some(isNew)) return;
+
+  const deaths = (await recordDeaths(state)).filter(isNew);
+  for (const { name, process } of deaths) {
+    reportedDeaths.set(name, process.startedMs);
+    state.paused.delete(name);
+    state.idle.delete(name);
+    state.onEvent({
+      fault: 'exit',
+      text: `${name} ${describeExit(testnet, name)}`,
+      node: name,
+      action: 'exit of',
+    });
+  }
+
+  // A dead node may have been the only way round a cut.
+  if (deaths.length > 0) await updateCutOff(testnet, [], 'left');
 }
 
 /** Call it before a fault begins or ends. Returns the function that then records and reports it. */
 async function prepareReport(state: State): Promise<(event: FaultEvent) => void> {
+  await noteDeaths(state);
   const record = await beginAction(state);
   return (event) => {
     record(describeFault(event));
@@ -100,17 +139,8 @@ function retry<T>(state: State, code: 'PORT_BUSY' | 'RPC_TIMEOUT', act: () => Pr
   });
 }
 
-function hasProcess({ dir, manifest }: Testnet, name: string): boolean {
+export function hasProcess({ dir, manifest }: Testnet, name: string): boolean {
   return name === METERS ? runningMeters(dir) !== null : runningNodes(dir, manifest).has(name);
-}
-
-/** The processes that neither run nor were stopped by a command. */
-export function listExited({ dir, manifest }: Testnet): string[] {
-  const known = new Set([...runningNodes(dir, manifest).keys(), ...listStopped(dir, manifest.nodes)]);
-  const lacksMeters = manifest.nodes.some(({ mqttPort }) => mqttPort !== null) && runningMeters(dir) === null;
-
-  const names = [...manifest.nodes.map(({ name }) => name), ...(lacksMeters ? [METERS] : [])];
-  return names.filter((name) => !known.has(name));
 }
 
 /** Tells the nodes that a stop has cut off, or a start has joined again, so that they record it as their own fault. */
@@ -146,11 +176,6 @@ async function startNode(state: State, name: string, { resync, build }: StartCho
   const { testnet } = state;
   const report = await prepareReport(state);
   const folder = processFolder(testnet.dir, name);
-
-  // A node that was just added has no process either.
-  const hasRun = name === METERS || existsSync(journalPath(folder));
-  if (hasRun && listExited(testnet).includes(name))
-    report({ fault: 'exit', text: `${name} had exited`, node: name });
 
   const cutOff = faults.listCutOff(testnet);
   const launch = (): Promise<string> =>
@@ -288,9 +313,17 @@ function createStoredFaults(
     },
     async heal() {
       const report = await prepareReport(state);
-      const healed = await track(() => faults.healLinks(testnet));
-      report({ fault: null, text: 'heal' });
-      return healed;
+      const [{ silent }] = await Promise.all([
+        track(() => faults.healLinks(testnet)),
+        liftAutomaticBans(
+          testnet,
+          testnet.manifest.nodes.map(({ name }) => name),
+        ),
+      ]);
+
+      const remainingBans = listLocalTestnet(testnet.dir).faults.bans;
+      report({ fault: null, text: ['heal', ...describeBans(remainingBans)].join('; still ') });
+      return { silent, remainingBans };
     },
     async slow(node, slowness) {
       const report = await prepareReport(state);
@@ -352,15 +385,18 @@ export function createInjector(parts: NetworkParts, onEvent: (event: FaultEvent)
     idle: new Set(),
     altered: new Set(),
     changes: [],
+    reportedDeaths: new Map(),
   };
   return {
     ...createProcessFaults(state),
     ...createStoredFaults(state),
+    noteDeaths: () => noteDeaths(state),
     insist: (names) => insist(state, names),
     restartOnUndo: (name) => void state.altered.add(name),
     isActive: () =>
       state.idle.size > 0 ||
       existsSync(faultsPath(testnet.dir)) ||
+      listSplittingBans(testnet).length > 0 ||
       [...listStopped(testnet.dir, testnet.manifest.nodes), ...listExited(testnet)].length > 0,
     undo: () => undoFaults(state),
   };

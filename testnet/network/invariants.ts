@@ -19,7 +19,9 @@ export interface Observation {
   /** Final blocks that were compared, and those that changed or conflicted. */
   finalBlocks: number;
   conflicts: readonly Violation[];
+  /** The exits that no test has declared, and words on those that one has. */
   exits: Violation[];
+  exitNotes?: readonly string[];
   /** Waits for a common tip that timed out. */
   splits: Violation[];
   /** What the wait for finality found; null if it was skipped because the nodes were on different branches. */
@@ -152,7 +154,7 @@ export function judgeObservation(
   observation: Observation,
   nodes: readonly ManifestNode[],
 ): { checks: Check[]; violations: Violation[] } {
-  const { running, finalBlocks, finality } = observation;
+  const { running, finalBlocks, finality, exitNotes = [] } = observation;
   const ofNodes = { observed: running.length, evidence: `${running.length} running nodes` };
   const invariants: Invariant[] = [
     [
@@ -160,7 +162,11 @@ export function judgeObservation(
       observation.conflicts,
       { observed: finalBlocks, evidence: `${finalBlocks} final blocks watched` },
     ],
-    ['no node dies by itself', observation.exits, ofNodes],
+    [
+      'no node dies by itself',
+      observation.exits,
+      { ...ofNodes, evidence: [ofNodes.evidence, ...exitNotes].join('; ') },
+    ],
     ['all nodes share one tip', observation.splits, ofNodes],
     ...listTransactionInvariants(observation, nodes),
   ];

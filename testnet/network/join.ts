@@ -14,7 +14,7 @@ import { updateNode } from '../launcher/members.ts';
 import { runningNodes, type Testnet } from '../launcher/state.ts';
 import { waitUntil } from '../setup/wait.ts';
 import { describeOutage, hasFullNode, listRunning } from './parts.ts';
-import { listSides } from './sides.ts';
+import { describeBanSplit, listSides } from './sides.ts';
 
 export interface Joining {
   testnet: Testnet;
@@ -66,7 +66,8 @@ async function findObstacle({ testnet, name, regulator }: Joining): Promise<stri
       return `the clock of ${skewed} is skewed; to reset it: wattmesh testnet skew ${skewed} 0`;
     }
 
-    return `the regulator's node ${regulator} is on another side of the split than ${name}; to join them: wattmesh testnet heal`;
+    const command = describeBanSplit(testnet)?.command ?? 'wattmesh testnet heal';
+    return `the regulator's node ${regulator} is on another side of the split than ${name}; to join them: ${command}`;
   }
 
   const stall = await askStall(testnet.dir);

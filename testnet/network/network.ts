@@ -19,6 +19,7 @@ import { type FaultEvent, recordHalt } from './recorder.ts';
 import { startWatch, type Watch } from './verdict.ts';
 
 const REQUEST_POLL_MS = 100;
+const DEATH_POLL_MS = 250;
 
 export interface Network extends NetworkParts {
   readonly faults: Injector;
@@ -93,6 +94,15 @@ function serveStartRequests({ testnet, start, perform }: Network): NodeJS.Timeou
       });
     }
   }, REQUEST_POLL_MS);
+}
+
+/** Notices a death before another command can start the node again. The verdict also looks, and throws what fails here. */
+function pollDeaths({ testnet, start, faults }: Network): NodeJS.Timeout {
+  return setInterval(() => {
+    if (checkFolder(testnet.dir) !== null) return;
+
+    faults.noteDeaths().catch((error: Error) => start.onNote?.(`cannot record an exit: ${error.message}`));
+  }, DEATH_POLL_MS);
 }
 
 /** Stops all processes, and stores a paced clock's time in the folder. */
@@ -171,6 +181,7 @@ export function ownNetwork(testnet: Testnet, options: NetworkOptions): Network {
   const pending = new Set<Promise<unknown>>();
   let watch: Watch | undefined;
   let requests: NodeJS.Timeout | undefined;
+  let deathPoll: NodeJS.Timeout | undefined;
   let turn: Promise<unknown> = Promise.resolve();
   let wasLaunched = false;
   let closed: Promise<DownResult | null> | undefined;
@@ -182,6 +193,7 @@ export function ownNetwork(testnet: Testnet, options: NetworkOptions): Network {
   const cancel = (reason: WattmeshError): Promise<unknown> => {
     closing.abort(reason);
     clearInterval(requests);
+    clearInterval(deathPoll);
     watch?.observer.stop();
     return Promise.allSettled(pending);
   };
@@ -212,6 +224,7 @@ export function ownNetwork(testnet: Testnet, options: NetworkOptions): Network {
     watch() {
       folder.begin();
       watch ??= startWatch(parts);
+      deathPoll ??= pollDeaths(network);
       return watch;
     },
     perform: (work) => track(parts, pending, work),

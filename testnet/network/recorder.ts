@@ -2,13 +2,20 @@
 
 import { existsSync } from 'node:fs';
 import { callOf } from '../../node/daemon/rpc/client-pool.ts';
+import {
+  type Action,
+  actionsPath,
+  appendAction,
+  readActions,
+} from '../../node/daemon/testnet-support/actions.ts';
 import { faultsPath } from '../../node/daemon/testnet-support/faults-file.ts';
 import { readRealMs } from '../../node/daemon/testnet-support/journal.ts';
 import { readPacedMark, refuseSaved } from '../../node/daemon/testnet-support/paced-file.ts';
-import { listSeats } from '../../node/daemon/testnet-support/seats.ts';
+import { listMinorities } from '../../node/daemon/testnet-support/sides.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { ignoreFailure } from '../checks/patient-call.ts';
-import { type Action, appendAction } from '../launcher/history/record.ts';
+import { type Death, describeNewDeaths, listDeaths, wasHalted } from '../launcher/deaths.ts';
+import { awaitEnding } from '../launcher/processes.ts';
 import { runningNodes, type Testnet } from '../launcher/state.ts';
 import { listRunning, type NetworkParts } from './parts.ts';
 import { listSides } from './sides.ts';
@@ -49,7 +56,7 @@ export function describeFault({ fault, text, node, action = '' }: FaultEvent): D
   const end = action === 'start' ? 'start' : 'end';
   const kind = fault === null || fault === 'mining-on' ? end : fault;
 
-  const result = fault === 'exit' ? 'had exited' : RESULTS[action];
+  const result = RESULTS[action];
   return result === undefined ? { kind, nodes: [], text } : { kind, nodes: [node!], text: result };
 }
 
@@ -67,35 +74,54 @@ async function readChainMs({ testnet, clock }: Actor): Promise<number | null> {
   return (await call('node_info', {}).catch(ignoreFailure))?.pacedClock?.nowMs ?? null;
 }
 
-function listMinorities(testnet: Testnet): Action['minorities'] {
-  const { seated, quorum } = listSeats(testnet.manifest);
+/** A failed write only gives a note. */
+function tryRecording({ start }: Actor, what: string, write: () => void): void {
+  try {
+    write();
+  } catch (error) {
+    if (!(error instanceof WattmeshError) && (error as NodeJS.ErrnoException).syscall === undefined)
+      throw error;
+    start.onNote?.(`the testnet's history will lack ${what}: ${(error as Error).message}`);
+  }
+}
 
-  return listSides(testnet)
-    .map((side) => ({ nodes: side, miners: side.filter((name) => seated.includes(name)).length, quorum }))
-    .filter(({ nodes, miners }) => nodes.length > 0 && miners < quorum);
+/** A testnet of an earlier release has no such file. */
+function readStoredActions({ dir }: Testnet): Action[] {
+  return existsSync(actionsPath(dir)) ? readActions(dir).actions : [];
+}
+
+/** Records the deaths that the history lacks. Returns all processes that are dead, and were not stopped with the testnet. */
+export async function recordDeaths(parts: Actor): Promise<Death[]> {
+  const { testnet } = parts;
+  const deaths = listDeaths(testnet);
+  if (deaths.length === 0) return [];
+
+  await Promise.all(deaths.map(({ process }) => awaitEnding(process)));
+  const actions = readStoredActions(testnet);
+  tryRecording(parts, 'an exit', () => {
+    for (const action of describeNewDeaths(testnet, deaths, actions)) appendAction(testnet.dir, action);
+  });
+  return deaths.filter((death) => !wasHalted(death, actions));
 }
 
 /**
  * Takes the time of an action that is about to begin, because its effects may come before it has ended. Returns the
- * function that records it. A failed write only gives a note. Throws USAGE for a saved testnet.
+ * function that records it. Throws USAGE for a saved testnet.
  */
 export async function beginAction(parts: Actor): Promise<(deed: Deed) => void> {
-  const { testnet, start } = parts;
+  const { testnet } = parts;
   refuseSaved(testnet.dir);
+  await recordDeaths(parts);
 
   const stamp = { atMs: await readChainMs(parts), realMs: readRealMs() };
 
-  return (action) => {
-    try {
+  return (action) =>
+    tryRecording(parts, `"${action.text}"`, () => {
       // No fault outlasts a stop of the whole testnet.
-      const minorities = action.kind === 'down' || action.kind === 'save' ? [] : listMinorities(testnet);
+      const isHalt = action.kind === 'down' || action.kind === 'save';
+      const minorities = isHalt ? [] : listMinorities(testnet.manifest, listSides(testnet));
       appendAction(testnet.dir, { ...stamp, ...action, minorities });
-    } catch (error) {
-      if (!(error instanceof WattmeshError) && (error as NodeJS.ErrnoException).syscall === undefined)
-        throw error;
-      start.onNote?.(`the testnet's history will lack "${action.text}": ${(error as Error).message}`);
-    }
-  };
+    });
 }
 
 /** Records that all running nodes are about to stop: for good, or for a save. */
@@ -104,4 +130,5 @@ export async function recordHalt(parts: Actor, kind: 'down' | 'save'): Promise<v
   const ending = existsSync(faultsPath(parts.testnet.dir)) ? ', which ends all faults' : '';
   const text = kind === 'save' ? 'restarted for a save' : `stopped with the testnet${ending}`;
   if (nodes.length > 0) (await beginAction(parts))({ kind, nodes, text });
+  else await recordDeaths(parts);
 }

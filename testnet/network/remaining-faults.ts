@@ -1,9 +1,11 @@
 /** The faults that a testnet's records show, each with the command that ends it. */
+
 import { listLocalTestnet } from '../../node/daemon/testnet-support/listing.ts';
 import { METERS } from '../../node/inputs/community/folder.ts';
 import { listNames } from '../../node/platform/util/list-names.ts';
 import { hasMeters, runningMeters } from '../launcher/meters.ts';
 import { runningNodes, type Testnet } from '../launcher/state.ts';
+import { describeBanSplit } from './sides.ts';
 
 export interface RemainingFault {
   fault: string;
@@ -26,6 +28,8 @@ export function listRemainingFaults({ dir, manifest }: Testnet): RemainingFault[
       .flat()
       .flatMap(({ name }) => (name === 'guests' ? [] : name)),
   );
+  const banSplit = describeBanSplit({ dir, manifest });
+
   return [
     ...describe('down', 'start', down),
     ...describe(
@@ -36,6 +40,7 @@ export function listRemainingFaults({ dir, manifest }: Testnet): RemainingFault[
     ...(rules.size === 0
       ? []
       : [{ fault: `links have faults (${[...rules].join(', ')})`, command: 'wattmesh testnet heal' }]),
+    ...(banSplit === null ? [] : [banSplit]),
     ...Object.keys(faults.skewsMs).map((name) => ({
       fault: `the clock of ${name} is skewed`,
       command: `wattmesh testnet skew ${name} 0`,

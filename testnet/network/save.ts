@@ -68,7 +68,10 @@ export async function saveNetwork(
 
   // The restart would end the faults unasked.
   if (faults.isActive())
-    throw usageError(FAULT_REFUSAL, 'first undo it with heal, start, resume, skew or mining_start');
+    throw usageError(
+      FAULT_REFUSAL,
+      'first undo it with heal, start, resume, skew, mining_start or net_unbanPeer',
+    );
 
   const copy = async (): Promise<void> => {
     await copyTestnet(testnet.dir, target);

@@ -20,6 +20,7 @@ import { listNames } from '../../node/platform/util/list-names.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
 import { ignoreSilence } from '../checks/patient-call.ts';
 import { durationText } from '../launcher/view.ts';
+import { listDeadNodes, readFailures } from '../network/failures.ts';
 import { type Condition, type Finding, raceSignal, waitUntil } from '../setup/wait.ts';
 import { findFinalSteps } from './final-steps.ts';
 import { wasDecidedByFile } from './policy.ts';
@@ -127,14 +128,30 @@ async function discoverTestnet(options: RemoteOptions): Promise<{
 
   const unknownTariffs = options.community ? 0 : found.withheldTariffs;
   for (const line of explainUnknownTariffs({ unknownTariffs })) options.output.line(`warning: ${line}`);
-  return { manifest, addresses, steps: found.steps, stopped: found.stopped, unknownTariffs };
+  return {
+    manifest,
+    addresses,
+    steps: found.steps,
+    stopped: [...found.stopped, ...listDead(options.localDir, manifest)],
+    unknownTariffs,
+  };
 }
 
-/** Asks the first full node that answers which processes were stopped on purpose. */
-async function askStopped({ addresses, startOptions: { signal } }: FinishedRun): Promise<string[]> {
+/** Only a testnet on this machine shows its dead nodes. Elsewhere they are silent, and may be restarting. */
+function listDead(localDir: string | undefined, manifest: Manifest): string[] {
+  return localDir === undefined ? [] : listDeadNodes({ dir: localDir, manifest });
+}
+
+/** Asks the first full node that answers which processes were stopped on purpose, and adds the dead nodes. */
+async function askStopped({
+  addresses,
+  localDir,
+  testnet,
+  startOptions: { signal },
+}: FinishedRun): Promise<string[]> {
   for (const node of addresses.filter(({ isLight }) => !isLight)) {
     const answer = await raceSignal(callOf(node)('lab_getTestnet', {}).catch(ignoreSilence), signal);
-    if (answer !== null) return answer.stopped;
+    if (answer !== null) return [...answer.stopped, ...listDead(localDir, testnet.manifest)];
   }
   return [];
 }
@@ -145,13 +162,17 @@ async function askObstacle({
   signal,
 }: RemoteOptions): Promise<{ stall?: FinalityStall; text: string } | null> {
   const network = await raceSignal(callAt(url)('lab_getNodes', {}).catch(ignoreSilence), signal);
-  const { finalityStall: stall, groups = [] } = network ?? {};
+  const { finalityStall: stall, groups = [], activeFaults = [] } = network ?? {};
   if (stall !== undefined) return { stall, text: describeStall(stall) };
   if (groups.length < 2) return null;
 
   const sides = groups.map((names) => listNames(names)).join(' | ');
+  const hasBan = activeFaults.some(({ kind }) => kind === 'ban');
+  const remedy = hasBan
+    ? "to see the owner's bans: wattmesh testnet status"
+    : 'to end a partition: wattmesh testnet heal';
   return {
-    text: `the network is split (${sides}), so new blocks cannot become final on every node; to end a partition: wattmesh testnet heal`,
+    text: `the network is split (${sides}), so new blocks cannot become final on every node; ${remedy}`,
   };
 }
 
@@ -245,6 +266,8 @@ export async function reportTestnet(
     unknownTariffs,
     isPartial: !options.all,
     listStopped: () => stopped,
+    readFailures: () =>
+      options.localDir === undefined ? [] : readFailures({ dir: options.localDir, manifest }),
     startOptions: { signal },
   };
 

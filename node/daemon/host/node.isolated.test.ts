@@ -52,7 +52,14 @@ async function startHome(settings = {}, dir = scratchFile().dir) {
   };
   writeNodeFolder(dataDir, { genesis, config, keys: deriveNodeKeys(manifest, nodes[3]) });
 
-  const network = { start: ignore, stop: vi.fn(), peers: () => [], subscribe: vi.fn(), report: vi.fn() };
+  const network = {
+    start: ignore,
+    stop: vi.fn(),
+    peers: () => [],
+    bans: () => [],
+    subscribe: vi.fn(),
+    report: vi.fn(),
+  };
   const miner = { start: () => Promise.reject(BUG), stop: ignore, mine: ignore, cancel: ignore };
   vi.mocked(createNetwork).mockResolvedValue(network);
   vi.mocked(createMiner).mockReturnValue(miner);

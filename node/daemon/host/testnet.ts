@@ -21,6 +21,7 @@ import {
 import type { Metering } from '../roles/metering/metering.ts';
 import type { ObservationSource } from '../roles/oracle/oracle.ts';
 import type { ReorgRecord } from '../store/chain/reorg-record.ts';
+import { watchBans } from '../testnet-support/ban-watch.ts';
 import { openDecisionRecord, recordDecisions } from '../testnet-support/decisions.ts';
 import { watchDisturbances } from '../testnet-support/disturbances.ts';
 import { watchFates } from '../testnet-support/fates.ts';
@@ -59,7 +60,8 @@ export function observeTestnet({ folder, config, log, stack }: Host, core: Core,
   const isLight = config.roles.includes('light');
   const labDir = config.dev && config.lab !== null ? resolve(folder.root, config.lab) : null;
   const journal = openJournal(folder.root, Math.floor(chainClock.wallMs()), log, locateChain(core));
-  const disturbances = watchDisturbances(journal, core, metering);
+  const bans = watchBans({ name: config.name, dataDir: folder.root, labDir, log });
+  const disturbances = watchDisturbances(journal, core, metering, bans);
   const history = watchHistory(journal, core, {
     isCorrupted: wasCorrupted(folder.root),
     hasCheckpoint: config.chain.checkpoint !== undefined,
@@ -84,6 +86,8 @@ export function observeTestnet({ folder, config, log, stack }: Host, core: Core,
     onGossip: (topic: string, bytes: Uint8Array) => gossip?.onGossip(topic, bytes),
     onLinks: disturbances.setLinks,
     onSkew: disturbances.setSkew,
+    followBans: bans.follow,
+    onBansChange: disturbances.onBansChange,
     onDelivery: (delivery: HomeDelivery) => journal.note({ event: 'delivered', delivery }),
     onPolicy: (entry: Extract<JournalEntry, { event: 'policy' }>) => journal.note(entry),
     onMined: ({ height, id }: { height: number; id: Uint8Array }) =>

@@ -43,11 +43,12 @@ it('gives a cut neither the start nor the end of a small delay around it', () =>
   ]);
 });
 
+const NO_BANS = { review() {}, isCutOff: () => false };
 const OPEN = { name: 'slow', drop: false, swallow: false, delayMs: 0, jitterMs: 0, kbitPerSecond: null };
 
 it('notes when a fault is removed, until it is set again', () => {
   const entries = [];
-  const watch = watchDisturbances({ startedMs: 0, note: (entry) => entries.push(entry) }, {}, null);
+  const watch = watchDisturbances({ startedMs: 0, note: (entry) => entries.push(entry) }, {}, null, NO_BANS);
   watch.stop();
 
   watch.setLinks([{ ...OPEN, blackHole: true }]);
@@ -75,7 +76,7 @@ it.each([
   [{ name: 'partition-bypassed', drop: true }, 0, [{ cause: 'links', sizeMs: 0, isBypassed: true }]],
 ])('sizes the rule %j and a skew of %i ms', (rule, skewMs, expected) => {
   const entries = [];
-  const watch = watchDisturbances({ startedMs: 0, note: (entry) => entries.push(entry) }, {}, null);
+  const watch = watchDisturbances({ startedMs: 0, note: (entry) => entries.push(entry) }, {}, null, NO_BANS);
   watch.setLinks([{ ...OPEN, ...rule }]);
   watch.setSkew(skewMs);
   watch.stop();

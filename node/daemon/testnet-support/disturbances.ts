@@ -30,8 +30,17 @@ const BURST_KBIT = 256;
 export interface DisturbanceWatch {
   setLinks(rules: readonly LinkRule[]): void;
   setSkew(skewMs: number): void;
+  /** Looks at once for a change of the bans, which it otherwise finds at its next heartbeat. */
+  onBansChange(): void;
   onTip(): void;
   stop(): void;
+}
+
+export interface PolledBans {
+  /** Records the bans that have begun or ended since the last call. An expiry raises no event, so it is polled. */
+  review(): void;
+  /** Whether this node would reach every running miner but for the owners' bans. */
+  isCutOff(): boolean;
 }
 
 type Fault = Omit<Disturbance, 'fromMs' | 'untilMs'>;
@@ -53,15 +62,22 @@ export function measureDelayMs({
   return delayMs + jitterMs + (1000 * BURST_KBIT) / width;
 }
 
-/** `rate` is that of the chain's clock: delays are real, so a fast clock makes them longer. */
-function listFaults(rules: readonly LinkRule[], skewMs: number, rate: number): Fault[] {
+interface Settings {
+  rules: readonly LinkRule[];
+  skewMs: number;
+  /** Of the chain's clock: delays are real, so a fast clock makes them longer. */
+  rate: number;
+}
+
+function listFaults({ rules, skewMs, rate }: Settings, isCutOffByBans: boolean): Fault[] {
   const cuts = rules.filter((rule) => isCutting(rule) && !isGuestRule(rule));
   const delayMs = Math.max(0, ...rules.map(measureDelayMs));
   const offsetMs = Math.abs(skewMs);
   const faults: Fault[] = [];
 
   if (cuts.some(isBypassed)) faults.push({ cause: 'links', sizeMs: 0, isBypassed: true });
-  if (cuts.some((rule) => rule.drop && !isBypassed(rule))) faults.push({ cause: 'links', isClosed: true });
+  if (isCutOffByBans || cuts.some((rule) => rule.drop && !isBypassed(rule)))
+    faults.push({ cause: 'links', isClosed: true });
   if (cuts.some(({ drop }) => !drop) || delayMs >= CUTTING_DELAY_MS) faults.push({ cause: 'links' });
   else if (delayMs > ORDINARY_DELAY_MS) faults.push({ cause: 'links', sizeMs: Math.ceil(delayMs * rate) });
 
@@ -103,8 +119,13 @@ function watchSteps(journal: Journal, core: Core): () => void {
 }
 
 /** Reconnecting and catching up take no fixed time, so a node has recovered once a block from after its fault is final. */
-export function watchDisturbances(journal: Journal, core: Core, metering: Metering | null): DisturbanceWatch {
-  const set = { rules: [] as readonly LinkRule[], skewMs: 0, rate: 1 };
+export function watchDisturbances(
+  journal: Journal,
+  core: Core,
+  metering: Metering | null,
+  bans: PolledBans,
+): DisturbanceWatch {
+  const set: Settings = { rules: [], skewMs: 0, rate: 1 };
   let lasting: string[] = [];
   let beatMs = chainClock.wallMs();
   let endedMs: number | null = journal.startedMs;
@@ -114,7 +135,8 @@ export function watchDisturbances(journal: Journal, core: Core, metering: Meteri
     // The highest rate since the rules were set, rounded up so that it seldom changes.
     while (set.rate < (chainClock.pace()?.rate ?? 1)) set.rate *= 2;
 
-    const faults = listFaults(set.rules, set.skewMs, set.rate);
+    bans.review();
+    const faults = listFaults(set, bans.isCutOff());
     const begun = faults.filter((fault) => !lasting.includes(nameFault(fault)));
     for (const fault of begun) journal.note({ event: 'disturbed', ...fault, fromMs, untilMs: null });
 
@@ -161,6 +183,7 @@ export function watchDisturbances(journal: Journal, core: Core, metering: Meteri
       set.skewMs = skewMs;
       noteFaults();
     },
+    onBansChange: noteFaults,
     onTip: watchSteps(journal, core),
     stop() {
       stopBeats();

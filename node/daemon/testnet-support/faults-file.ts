@@ -1,7 +1,9 @@
 /** `faults.json`: the link faults and clock skews of a testnet, stored so that they survive a node's restart. */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
+import type { Ban } from './ban-links.ts';
 
 /** The names of the rules that the testnet's commands store. A node has at most one of each. */
 export const RULE_NAMES = ['partition', 'topology', 'slow', 'throttle', 'black-hole', 'guests'] as const;
@@ -32,6 +34,11 @@ const Faults = z.object({
   skewsMs: z.record(z.string(), z.number()),
 });
 export type Faults = z.infer<typeof Faults>;
+
+/** The stored faults, and the bans between the testnet's nodes. */
+export interface FaultsInForce extends Faults {
+  bans: readonly Ban[];
+}
 
 export const faultsPath = (dir: string): string => join(dir, 'faults.json');
 

@@ -1,4 +1,5 @@
 /** What a testnet's files and processes tell of its nodes, without asking them. */
+
 import { readFileSync } from 'node:fs';
 import * as z from 'zod';
 import { accountName } from '../../chain/protocol/accounts.ts';
@@ -9,18 +10,20 @@ import { ROLES } from '../../inputs/config/node-config.ts';
 import { readRunningFile } from '../../inputs/config/running-file.ts';
 import { identityFromSeed } from '../../platform/p2p/identity.ts';
 import type { LabNode } from '../rpc/schema/lab.ts';
-import { type Faults, readFaults } from './faults-file.ts';
+import { isOwnerBan } from './ban-links.ts';
+import { listBans } from './bans.ts';
+import { type FaultsInForce, readFaults } from './faults-file.ts';
 import { isMarkedPaused, listStopped } from './stop-marks.ts';
 
 const Listed = z.object({ name: z.string(), member: z.int().nullable(), roles: z.array(z.enum(ROLES)) });
-const Manifest = z.object({ nodes: z.array(Listed), removed: z.array(Listed).default([]) });
+const Manifest = z.object({ seed: z.string(), nodes: z.array(Listed), removed: z.array(Listed).default([]) });
 
 export interface Listing {
   nodes: LabNode[];
   removed: LabNode[];
   /** The nodes that a command has stopped or paused. */
   stopped: string[];
-  faults: Faults;
+  faults: FaultsInForce;
   isLocal: boolean;
 }
 
@@ -83,15 +86,29 @@ function readNode(dir: string, listed: z.infer<typeof Listed>): LabNode {
 }
 
 export function listLocalTestnet(dir: string): Listing {
-  const { nodes, removed } = readManifestAs(Manifest, dir) ?? { nodes: [], removed: [] };
+  const manifest = readManifestAs(Manifest, dir) ?? { seed: '', nodes: [], removed: [] };
+  const nodes = manifest.nodes.map((node) => readNode(dir, node));
+  const stopped = listStopped(dir, nodes);
+
+  // A node's automatic bans end with it. One that was killed in a shared process has only its stop mark.
+  const hasEnded = (node: LabNode): boolean =>
+    node.state === 'down' || (stopped.includes(node.name) && !node.paused);
+  const ended = nodes.filter(hasEnded).map(({ name }) => name);
+  const bans = listBans({ dir, manifest }).filter((ban) => isOwnerBan(ban) || !ended.includes(ban.node));
 
   return {
-    nodes: nodes.map((node) => readNode(dir, node)),
-    removed: removed.map((node) => listNode(node, null)),
-    stopped: listStopped(dir, nodes),
-    faults: readFaults(dir),
+    nodes,
+    removed: manifest.removed.map((node) => listNode(node, null)),
+    stopped,
+    faults: { ...readFaults(dir), bans },
     isLocal: true,
   };
+}
+
+/** The nodes that are stopped, paused or dead, and `meters` if a command has stopped them. */
+export function listAbsent(dir: string): string[] {
+  const { nodes, stopped } = listLocalTestnet(dir);
+  return [...stopped, ...nodes.flatMap(({ name, state }) => (state === 'down' ? name : []))];
 }
 
 /** A testnet across machines records no faults. */
@@ -100,5 +117,5 @@ export function listRemoteTestnet({ manifest, urls }: TestnetDescription): Listi
     ...listNode(node, urls[i]!),
     peerId: identityFromSeed(keySeedsOf(manifest, node).peer).peerId,
   }));
-  return { nodes, removed: [], stopped: [], faults: { links: {}, skewsMs: {} }, isLocal: false };
+  return { nodes, removed: [], stopped: [], faults: { links: {}, skewsMs: {}, bans: [] }, isLocal: false };
 }

@@ -16,7 +16,15 @@ function examine(states, more = {}) {
   }));
   const members = nodes.map(({ member }) => member);
 
-  const facts = { nodes, seats: members, ownMembers: members, links: {}, skewsMs: {}, isLocal: true };
+  const facts = {
+    nodes,
+    seats: members,
+    ownMembers: members,
+    links: {},
+    skewsMs: {},
+    bans: [],
+    isLocal: true,
+  };
   return findStall({ ...facts, ...more });
 }
 
@@ -127,4 +135,38 @@ it('says "may stop" where only clocks or slow links are in the way, and counts t
     expect(judge('rrrr', { links: slow(effect) })).toMatch(
       /may stop: only 2 of 4 .* fast enough links.* heal$/,
     );
+});
+
+const ban = (by, ...pairs) => pairs.map(([node, peer]) => ({ node: `n${node}`, peer: `n${peer}`, by }));
+const TWO = '2 miners run in the largest connected group, and 3 are needed';
+
+it.each([
+  ['rrrr', ban('owner', '13', '14', '23'), null],
+  [
+    'rrrr',
+    ban('node', '13', '14', '23', '24'),
+    `${TWO} (banned automatically: n3, n4 on n1, n2); to restore it: wattmesh testnet heal`,
+  ],
+  [
+    'rrrd',
+    ban('owner', '31', '32', '34'),
+    `${TWO} (banned by the owner: n1, n2, n4 on n3); to restore it: wattmesh testnet start n4`,
+  ],
+  [
+    'rrr',
+    [...ban('owner', '13', '23'), ...ban('node', '13')],
+    `${TWO} (banned by the owner: n3 on n1, n2; banned automatically: n3 on n1); to restore it: wattmesh peers unban n3 --node n1`,
+  ],
+  [
+    'rrd',
+    ban('owner', '31', '32'),
+    '2 miners run, and 3 are needed; to restore it: wattmesh testnet start n3, then wattmesh peers unban n1 --node n3',
+  ],
+])('counts a ban as a cut link: %s with %j', (states, bans, sentence) => {
+  expect(judge(states, { bans })).toBe(sentence);
+});
+
+it("says that an owner's ban outlasts the banner's buttons, and an automatic one does not", () => {
+  const outlasts = (by) => examine('rr', { bans: ban(by, '12') }).outlastsFaults;
+  expect([outlasts('owner'), outlasts('node')]).toEqual([true, undefined]);
 });

@@ -2,11 +2,13 @@
  * Whether a testnet's miners can still make blocks final, and the one sentence that says that they cannot, or may not. It
  * judges from what commands have done, not from connections, which take time to form and to close. Pure.
  */
+
 import { quorumOf } from '../../chain/consensus/finality.ts';
 import { listNames } from '../../platform/util/list-names.ts';
 import type { FinalityStall } from '../rpc/schema/lab.ts';
+import { type Ban, describeBans, formatUnban, indexBans, isOwnerBan } from './ban-links.ts';
 import { CUTTING_DELAY_MS, measureDelayMs, TOLERATED_SKEW_MS } from './disturbances.ts';
-import { type Faults, isGuestRule } from './faults-file.ts';
+import { type FaultsInForce, isGuestRule } from './faults-file.ts';
 import { canLink, findComponents, listCutPeers } from './reach.ts';
 
 /** A full node. Light nodes neither mine nor relay blocks. */
@@ -19,7 +21,7 @@ export interface QuorumNode {
   state: 'running' | 'idle' | 'paused' | 'down';
 }
 
-export interface QuorumFacts extends Faults {
+export interface QuorumFacts extends FaultsInForce {
   nodes: readonly QuorumNode[];
   /** The members that have a miner's seat now. */
   seats: readonly string[];
@@ -44,10 +46,11 @@ interface Remedy {
 const GUESTS = 'guests';
 
 /** Counts the running miners of each connected group. Guests count as running, wherever the faults let them connect. */
-function countByGroup({ nodes, seats, ownMembers, links, skewsMs }: QuorumFacts): number[] {
+function countByGroup({ nodes, seats, ownMembers, links, skewsMs, bans }: QuorumFacts): number[] {
   const vertices = nodes
     .filter(({ state }) => state === 'running' || state === 'idle')
     .map(({ name, member, peerId, state }) => ({
+      name,
       peerId: peerId ?? '',
       cutOff: new Set([
         ...listCutPeers({ links }, name),
@@ -58,12 +61,15 @@ function countByGroup({ nodes, seats, ownMembers, links, skewsMs }: QuorumFacts)
     }));
 
   const guests = seats.filter((member) => !ownMembers.includes(member)).length;
-  if (guests > 0) vertices.push({ peerId: GUESTS, cutOff: new Set(), skewMs: 0, miners: guests });
+  if (guests > 0)
+    vertices.push({ name: GUESTS, peerId: GUESTS, cutOff: new Set(), skewMs: 0, miners: guests });
 
   // Any cut may concern a node whose id is unknown.
   for (const { cutOff } of vertices) if (cutOff.size > 0) cutOff.add('');
 
-  return findComponents(vertices, canLink).map((group) => group.reduce((sum, { miners }) => sum + miners, 0));
+  const isBanned = indexBans(bans);
+  const groups = findComponents(vertices, (a, b) => canLink(a, b) && !isBanned(a, b));
+  return groups.map((group) => group.reduce((sum, { miners }) => sum + miners, 0));
 }
 
 export function countMiners(facts: QuorumFacts): MinerCount {
@@ -83,7 +89,32 @@ function bringBack(command: string, names: readonly string[]): Remedy[] {
   return names.length === 0 ? [] : [{ command, apply }];
 }
 
-function listRemedies({ nodes, seats, isLocal }: QuorumFacts): Remedy[] {
+/** A node that is down or paused cannot lift a ban. */
+function unban(ban: Ban): Remedy {
+  const apply: Remedy['apply'] = (facts) => {
+    const { state } = facts.nodes.find(({ name }) => name === ban.node)!;
+    const isLifted = ({ node, peer }: Ban): boolean => node === ban.node && peer === ban.peer;
+    return state === 'down' || state === 'paused'
+      ? facts
+      : { ...facts, bans: facts.bans.filter((each) => !isLifted(each)) };
+  };
+  return { command: formatUnban(ban), apply };
+}
+
+/** The bans between full nodes. No other can affect a quorum. */
+function listFullBans({ nodes, bans }: QuorumFacts): Ban[] {
+  const names = new Set(nodes.map(({ name }) => name));
+  return bans.filter(({ node, peer }) => names.has(node) && names.has(peer));
+}
+
+const heal = (facts: QuorumFacts): QuorumFacts => ({
+  ...facts,
+  links: {},
+  bans: facts.bans.filter(isOwnerBan),
+});
+
+function listRemedies(facts: QuorumFacts): Remedy[] {
+  const { nodes, seats, isLocal } = facts;
   const listMiners = (wanted: QuorumNode['state']): string[] =>
     nodes.flatMap(({ name, member, state }) =>
       state === wanted && seats.includes(member ?? '') ? name : [],
@@ -102,7 +133,8 @@ function listRemedies({ nodes, seats, isLocal }: QuorumFacts): Remedy[] {
   return [
     ...bringBack(`wattmesh testnet start ${down.join(' ')}`, down),
     ...bringBack(`wattmesh testnet resume ${paused.join(' ')}`, paused),
-    { command: 'wattmesh testnet heal', apply: (facts) => ({ ...facts, links: {} }) },
+    { command: 'wattmesh testnet heal', apply: heal },
+    ...listFullBans(facts).filter(isOwnerBan).map(unban),
     ...idle.flatMap((name) => bringBack(`wattmesh mine start --node ${name}`, [name])),
   ];
 }
@@ -165,12 +197,18 @@ function describeDoubt(facts: QuorumFacts, { miners, quorum }: MinerCount, conne
   return `only ${miners} of ${connected} connected miners ${have} ${conditions.join(' and ')}, and ${quorum} are needed`;
 }
 
-/** Marks a stall that remains when every node is back and every link and clock is restored, as after `mine stop`. */
+/** Marks a stall that remains when every node is back and every link and clock is restored, as after `mine stop` or `peers ban`. */
 function markLasting(facts: QuorumFacts): Pick<FinalityStall, 'outlastsFaults'> {
   const nodes = facts.nodes.map((node) =>
     node.state === 'idle' ? node : { ...node, state: 'running' as const },
   );
-  return hasQuorum({ ...facts, nodes, links: {}, skewsMs: {} }) ? {} : { outlastsFaults: true };
+  return hasQuorum(heal({ ...facts, nodes, skewsMs: {} })) ? {} : { outlastsFaults: true };
+}
+
+/** Names the bans, if more miners would reach each other without them. */
+function blameBans(facts: QuorumFacts): string {
+  const areCause = countMiners({ ...facts, bans: [] }).miners > countMiners(facts).miners;
+  return areCause ? ` (${describeBans(listFullBans(facts)).join('; ')})` : '';
 }
 
 /** Null while a quorum remains that no fault puts in doubt. */
@@ -188,7 +226,7 @@ export function findStall(facts: QuorumFacts): FinalityStall | null {
   }
 
   const isSplit = countByGroup(punctual).filter((miners) => miners > 0).length > 1;
-  const message = `finality has stopped: ${describeCount(connected, isSplit)}`;
+  const message = `finality has stopped: ${describeCount(connected, isSplit)}${blameBans(punctual)}`;
   const remedy = chooseRemedy(cautious, 'to restore it');
   return { ...connected, isCertain: true, message, remedy, ...markLasting(facts) };
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { describeFaults, findGroups, listActiveFaults } from './topology.ts';
 
-const NONE = { links: {}, skewsMs: {} };
+const NONE = { links: {}, skewsMs: {}, bans: [] };
 
 /** `peers` lists the names that the node reports; a node's peer id is its name. */
 const node = (name, peers, more = {}) => ({
@@ -45,7 +45,7 @@ describe('the faults of a testnet', () => {
       j: [{ name: 'slow' }, { name: 'black-hole' }],
     };
 
-    expect(listActiveFaults(nodes, { links, skewsMs: { k: -14_000 } })).toEqual([
+    expect(listActiveFaults(nodes, { links, skewsMs: { k: -14_000 }, bans: [] })).toEqual([
       { kind: 'down', nodes: [...'abcdefgh'] },
       { kind: 'paused', nodes: ['i'] },
       { kind: 'black-hole', nodes: ['j'] },
@@ -64,7 +64,11 @@ describe('the faults of a testnet', () => {
       node('e', '', { state: 'silent', paused: true }),
       node('f', '', { state: 'silent' }),
     ];
-    const faults = { links: { a: [{ name: 'slow' }], c: [{ swallow: true }] }, skewsMs: { b: -14_000 } };
+    const faults = {
+      links: { a: [{ name: 'slow' }], c: [{ swallow: true }] },
+      skewsMs: { b: -14_000 },
+      bans: [],
+    };
 
     expect(describeFaults(nodes, faults)).toEqual([
       'split in 2: a, c at height 157; b at 154',
@@ -74,6 +78,24 @@ describe('the faults of a testnet', () => {
       'outgoing traffic dropped: c',
       'slow links: a',
       'clock skewed: b -14 s',
+    ]);
+  });
+
+  it('name both kinds of ban, and count each on both of its nodes', () => {
+    const nodes = [node('a', 'b'), node('b', 'acd'), node('c', 'b'), node('d', 'b')];
+    const bans = [
+      { node: 'a', peer: 'd', by: 'owner' },
+      { node: 'c', peer: 'd', by: 'owner' },
+      { node: 'a', peer: 'c', by: 'node' },
+    ];
+
+    expect(describeFaults(nodes, { ...NONE, bans })).toEqual([
+      'banned by the owner: d on a, c',
+      'banned automatically: c on a',
+    ]);
+    expect(listActiveFaults(nodes, { ...NONE, bans })).toEqual([
+      { kind: 'ban', nodes: ['a', 'c', 'd'] },
+      { kind: 'automatic-ban', nodes: ['a', 'c'] },
     ]);
   });
 

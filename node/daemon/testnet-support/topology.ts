@@ -2,7 +2,8 @@
 
 import { listNames } from '../../platform/util/list-names.ts';
 import type { ActiveFault, LabGuest, LabNode } from '../rpc/schema/lab.ts';
-import type { Faults, RuleName } from './faults-file.ts';
+import { type Ban, describeBans } from './ban-links.ts';
+import type { Faults, FaultsInForce, RuleName } from './faults-file.ts';
 
 export type LinkedNode = Pick<LabNode, 'name' | 'state' | 'paused' | 'peerId' | 'height'> & {
   peers: readonly { peerId: string }[];
@@ -77,7 +78,10 @@ function describeSplit(nodes: readonly LinkedNode[], links: Faults['links']): st
 }
 
 /** One phrase for each kind of fault, the gravest first; none for a healthy network. */
-export function describeFaults(nodes: readonly LinkedNode[], { links, skewsMs }: Faults): string[] {
+export function describeFaults(
+  nodes: readonly LinkedNode[],
+  { links, skewsMs, bans }: FaultsInForce,
+): string[] {
   const describe = (fault: string, applies: (node: LinkedNode) => boolean): string[] => {
     const names = nodes.filter(applies).map(({ name }) => name);
     return names.length === 0 ? [] : [`${fault}: ${listNames(names)}`];
@@ -92,6 +96,7 @@ export function describeFaults(nodes: readonly LinkedNode[], { links, skewsMs }:
     ...describe('down', ({ state }) => state === 'down'),
     ...describe('paused', ({ paused }) => paused),
     ...describe('not answering', ({ state, paused }) => state === 'silent' && !paused),
+    ...describeBans(bans),
     ...describe('outgoing traffic dropped', (node) => listRules(node).some(({ swallow }) => swallow)),
     ...describe('black hole', hasRule('black-hole')),
     ...describe('slow links', hasRule('slow')),
@@ -104,12 +109,20 @@ export function describeFaults(nodes: readonly LinkedNode[], { links, skewsMs }:
 const LINK_FAULTS = ['partition', 'topology', 'black-hole', 'slow', 'throttle'] as const;
 
 /** The faults that a command can end, each with all its nodes. A split that no command has set is not among them. */
-export function listActiveFaults(nodes: readonly LinkedNode[], { links, skewsMs }: Faults): ActiveFault[] {
+export function listActiveFaults(
+  nodes: readonly LinkedNode[],
+  { links, skewsMs, bans }: FaultsInForce,
+): ActiveFault[] {
   const collect = (kind: ActiveFault['kind'], applies: (node: LinkedNode) => boolean): ActiveFault => ({
     kind,
     nodes: nodes.filter(applies).map(({ name }) => name),
     ...(kind === 'partition' && { sides: listSides(nodes, links) }),
   });
+
+  const hasBan =
+    (kind: Ban['by']) =>
+    ({ name }: LinkedNode) =>
+      bans.some(({ node, peer, by }) => by === kind && (node === name || peer === name));
 
   return [
     collect('down', ({ state }) => state === 'down'),
@@ -117,6 +130,8 @@ export function listActiveFaults(nodes: readonly LinkedNode[], { links, skewsMs 
     ...LINK_FAULTS.map((kind) =>
       collect(kind, ({ name }) => links[name]?.some((rule) => rule.name === kind) === true),
     ),
+    collect('ban', hasBan('owner')),
+    collect('automatic-ban', hasBan('node')),
     collect('skew', ({ name }) => Object.hasOwn(skewsMs, name)),
   ].filter((fault) => fault.nodes.length > 0);
 }

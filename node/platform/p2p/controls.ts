@@ -1,4 +1,5 @@
 /** What the owner of a running node does to its peers: add, drop, ban and unban. */
+
 import type { Connection } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
 import { WattmeshError } from '../util/errors.ts';
@@ -7,10 +8,11 @@ import { classifyDialError, DIAL_RESULTS } from './addresses/dial-results.ts';
 import { DIAL_TIMEOUT_MS, type Dialer, isSelfDial } from './dialling/dialer.ts';
 import type { PeerControls } from './interface.ts';
 import type { PeerParts } from './parts.ts';
+import type { LinkParts } from './peers/links.ts';
 import type { Penalties } from './penalties.ts';
 import { withDeadline } from './transport/frames.ts';
 
-interface ControlParts extends PeerParts {
+interface ControlParts extends PeerParts, Pick<LinkParts, 'host'> {
   penalties: Penalties;
   dialer: Dialer;
   stopping: AbortSignal;
@@ -141,7 +143,7 @@ function dropPeer(parts: ControlParts, peerId: string): ReturnType<PeerControls[
 }
 
 export function createControls(parts: ControlParts): PeerControls {
-  const { settings, links, book, choices, penalties, dialer } = parts;
+  const { settings, links, book, choices, penalties, dialer, host } = parts;
   const listOtherBans = (peerId: string) => choices.listBans().filter((ban) => ban.peerId !== peerId);
 
   return {
@@ -154,6 +156,7 @@ export function createControls(parts: ControlParts): PeerControls {
 
       choices.change({ bans: [...listOtherBans(peerId), ban] });
       settings.log('info', 'peer banned by the owner', ban);
+      host.onBansChange();
       links.closeDenied();
       return { ...ban, wasConnected };
     },
@@ -165,6 +168,7 @@ export function createControls(parts: ControlParts): PeerControls {
       if (choices.isBanned(peerId)) choices.change({ bans: listOtherBans(peerId) });
       penalties.lift(peerId);
       settings.log('info', 'ban lifted by the owner', { peerId });
+      host.onBansChange();
 
       book.retryAll();
       dialer.wake();

@@ -22,6 +22,8 @@ export const EDITS: [path: string, from: string, to: string][] = [
     'persist(machine, { connected, stored });',
     `if (process.env.PLANT === 'core-bug' && process.argv.join().includes('n02') && chain.tip().height >= 12)
       throw new Error('planted');
+    if (process.env.PLANT === 'death' && process.argv.join().includes('n02') && chain.tip().height >= 24)
+      process.kill(process.pid, 'SIGKILL');
     persist(machine, { connected, stored });`,
   ],
   [
@@ -29,6 +31,11 @@ export const EDITS: [path: string, from: string, to: string][] = [
     'side.handlers.onPeerIntroduced?.(peerId, protocols);',
     `side.handlers.onPeerIntroduced?.(peerId, protocols);
     if (process.env.PLANT === 'caught-bug') throw new TypeError('planted');`,
+  ],
+  [
+    'node/daemon/api/net.ts',
+    'access.network.controls.drop(peerId)',
+    "process.env.PLANT === 'wrong-ban' ? (access.network.penalise(peerId, 100, 'planted'), { peerId, wasConnected: true, wasAdded: false }) : access.network.controls.drop(peerId)",
   ],
   [
     'node/chain/core/producer.ts',
@@ -140,6 +147,13 @@ const CUT_OFF_ORDER = `const step = (await net.advance({ steps: 1 })).settledSte
   await net.node('n04').call('market_submitOrder', { step, side: 'buy', energyWh: 300, limitMicroEurPerKwh: 200_000 });`;
 const RESTART = "await net.kill('n04'); await net.start('n04');";
 
+/** Kills three of four miners from outside, and starts two again. */
+const killFromOutside = (isDeclared: boolean): string => `for (const name of ['n02', 'n03', 'n04']) {
+    ${isDeclared ? 'await net.expectExit(name);' : ''}
+    process.kill((await net.node(name).call('node_info')).pid, 'SIGKILL');
+  }
+  await net.start('n02'); await net.start('n03'); await net.advance({ steps: 4 });`;
+
 const LINE = "await net.connect([['n01', 'n02'], ['n02', 'n03']]); await net.advance({ steps: 6 });";
 const NINE_HOMES = 'run --miners 1 --prosumers 8 --warm-up-days 0 --single-process';
 const PACED = 'chaos --miners 3 --prosumers 1 --paced';
@@ -210,6 +224,19 @@ export const LIVE_FAULTS: LiveFault[] = [
       await call('market_cancelOrder', { id });`,
     fails: ['no transaction was lost', 'every acknowledged transaction'],
   },
+  ...[true, false].map((isDeclared) => ({
+    plant: 'omit',
+    command: 'chaos --miners 4 --prosumers 0 --paced',
+    scenario: killFromOutside(isDeclared),
+    fails: ['no transaction was lost', ...(isDeclared ? [] : ['no node dies'])],
+  })),
+  {
+    plant: 'wrong-ban',
+    command: PACED,
+    scenario: `const { peerId } = await net.node('n02').call('node_info');
+      await net.node('n01').call('net_dropPeer', { peerId }); await net.heal();`,
+    fails: ['no node banned another'],
+  },
   { plant: 'no-relay', scenario: LINE, fails: ['gossip carries'] },
   { plant: 'no-tx-gossip', scenario: LINE, fails: ['gossip carries'] },
   {
@@ -237,6 +264,11 @@ export const LIVE_FAULTS: LiveFault[] = [
     fails: ['intents reach'],
   },
   { plant: 'core-bug', fails: ['no node met a bug'] },
+  {
+    plant: 'death',
+    size: ['--miners', '4', '--prosumers', '0', '--warm-up-days', '0'],
+    fails: ['every node answers'],
+  },
   { plant: 'caught-bug', fails: ['no node met a bug'] },
   { plant: 'omit', fails: ['no transaction was lost'] },
   {
@@ -263,7 +295,7 @@ export const LIVE_FAULTS: LiveFault[] = [
       await net.node('n03').call('node_shutdown');
       await net.advance({ blocks: 8 });
       throw new Error('planted');`,
-    fails: ['no node dies', 'every node answers', 'share one tip', 'ran to its end'],
+    fails: ['no node dies', 'share one tip', 'ran to its end'],
   },
   {
     plant: 'rewrite',

@@ -123,7 +123,7 @@ function exportNames(checkout: string): Names {
   const listExports = (path: string): string[] =>
     [
       ...readFileSync(join(checkout, path), 'utf8').matchAll(
-        /^export (?:(?:type )?\{([^}]*)\}|function (\w+))/gm,
+        /^export (?:(?:type )?\{([^}]*)\}|(?:async )?function (\w+))/gm,
       ),
     ].flatMap(([, list, name]) => name ?? list!.match(/\w+(?=\s*(?:,|$))/g) ?? []);
 

@@ -3,10 +3,10 @@ import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFile
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { appendAction, createActions, keepJournal } from '../../../node/daemon/testnet-support/actions.ts';
 import { createManifest } from '../../../node/inputs/community/manifest.ts';
 import { readHistory } from './history.ts';
 import { formatNames } from './names.ts';
-import { appendAction, createActions, keepJournal } from './record.ts';
 import { formatEvents } from './text.ts';
 
 const NOON_MS = Date.UTC(2026, 0, 2, 12);

@@ -1,11 +1,12 @@
 /** The faults of a testnet, and its nodes' stops and starts. */
+
+import type { Action } from '../../../node/daemon/testnet-support/actions.ts';
 import type { Stamp } from '../../../node/daemon/testnet-support/journal.ts';
 import { METERS } from '../../../node/inputs/community/folder.ts';
 import { formatBuild } from '../../../node/platform/util/version.ts';
 import type { TestnetEvent } from './events.ts';
 import type { Sighting } from './merge.ts';
 import { formatNames } from './names.ts';
-import type { Action } from './record.ts';
 import { compareStamps, type Entry, listEntries, type Sources } from './sources.ts';
 
 /** One command acts on its nodes within this time of each other. A start takes longer. */
@@ -43,8 +44,8 @@ function onAction(states: States, action: Action & Stamp): Sighting[] {
   // A node's own journal has its start, however it was started.
   if (kind === 'start' && !nodes.includes(METERS)) return [];
 
-  // A start finds no process after the whole testnet has stopped, either.
-  if (kind === 'exit' && nodes.every((node) => states.get(node) === 'down')) return [];
+  // Two commands may find one exit. Earlier releases also took a stop of the whole testnet for one.
+  if (kind === 'exit' && nodes.every((node) => ['exit', 'down'].includes(states.get(node)!))) return [];
 
   const sightings: Sighting[] = [];
   if (kind === 'down') {
@@ -56,6 +57,8 @@ function onAction(states: States, action: Action & Stamp): Sighting[] {
     for (const node of gone) states.set(node, 'exit');
   }
 
+  // The meters keep no journal that would tell of their start.
+  if (kind === 'start') states.delete(METERS);
   if (STOPS.includes(kind)) for (const node of nodes) states.set(node, kind);
   return [...sightings, describeAction(action, nodes)];
 }

@@ -8,7 +8,7 @@ import { usageError } from '../../../node/platform/util/usage-error.ts';
 import { mapNodes } from '../../checks/patient-call.ts';
 import { raceSignal } from '../../setup/wait.ts';
 import { listRunning, type NetworkParts } from '../parts.ts';
-import { listSides } from '../sides.ts';
+import { describeBanSplit, listSides } from '../sides.ts';
 
 function cannotMineError(name: string, cause: string, remedy: string): WattmeshError {
   return usageError(`${name} cannot mine, because ${cause}`, remedy);
@@ -52,8 +52,9 @@ export async function chooseMiners(
   const side = listSides(testnet).find((nodes) => nodes.includes(names[0]!)) ?? [];
   const apart = names.find((name) => !side.includes(name));
   if (apart !== undefined) {
+    const cause = describeBanSplit(testnet)?.fault ?? 'a partition or a skewed clock separates them';
     throw usageError(
-      `${names[0]} and ${apart} cannot mine together, because a partition or a skewed clock separates them`,
+      `${names[0]} and ${apart} cannot mine together, because ${cause}`,
       'advance once for each side',
     );
   }

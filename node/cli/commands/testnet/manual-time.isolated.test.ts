@@ -32,7 +32,7 @@ beforeEach(() => {
     start: async () => 'its address',
     resume: async () => {},
     skew: async () => {},
-    heal: async () => ({ silent: [] }),
+    heal: async () => ({ silent: [], remainingBans: [] }),
   });
 
   passed = { chain: 0, real: 0 };

@@ -18,6 +18,7 @@ import type { NodeAccess } from '../../access/node-access.ts';
 import { hasDevice } from '../../roles/metering/trading-pause.ts';
 import type { Talk } from '../../rpc/schema/lab-activity.ts';
 import type { Params, Result, RpcHandlers } from '../../rpc/schema/methods.ts';
+import { readAutomaticBans } from '../../testnet-support/bans.ts';
 import { describeTalk } from '../../testnet-support/decisions.ts';
 import { readDescription } from '../../testnet-support/description.ts';
 import { listDisturbances } from '../../testnet-support/disturbances.ts';
@@ -29,7 +30,7 @@ import {
   type JournalContent,
   MAX_TIPS,
 } from '../../testnet-support/journal.ts';
-import { readProcessState } from '../../testnet-support/listing.ts';
+import { listAbsent, readProcessState } from '../../testnet-support/listing.ts';
 import { listAttacks, listStopped } from '../../testnet-support/stop-marks.ts';
 import { findAccount } from '../queries.ts';
 
@@ -147,6 +148,7 @@ function readHistory(
   const writes = entries.flatMap((entry) => (entry.event === 'acknowledged' ? entry.write : []));
   const gossip = entries.flatMap((entry) => (entry.event === 'heard' ? entry.gossip : []));
   const tips = listTips(entries);
+  const folder = findFolder(access, node);
 
   return {
     ...listRollbacks(entries),
@@ -154,7 +156,13 @@ function readHistory(
     gossip: gossip.filter(({ untilMs }) => untilMs >= fromMs).slice(-MAX_GOSSIP_PERIODS),
     ...(tips.length < MAX_TIPS && { tips }),
     miningStopsMs: entries.flatMap((entry) => (entry.event === 'alive' ? (entry.idleFromMs ?? []) : [])),
-    attacks: listAttacks(findFolder(access, node)),
+    attacks: listAttacks(folder),
+    automaticBans: readAutomaticBans(folder).map(({ peerId, reason, fromMs, endedMs }) => ({
+      peerId,
+      reason,
+      fromMs,
+      untilMs: endedMs,
+    })),
     mayHaveGap: entries.some(
       (entry) => entry.event === 'final' && (entry.isCorrupted || entry.hasCheckpoint),
     ),
@@ -164,7 +172,7 @@ function readHistory(
 /** Reads a stopped node's journal, and adds the disturbance that it will record on its return. Throws NODE_UNKNOWN. */
 async function readStoppedJournal(access: NodeAccess, name: string): Promise<JournalContent> {
   const { dataDir, config } = access;
-  if (config.lab === null || !describeTestnet(access, false).stopped?.includes(name)) {
+  if (config.lab === null || !listAbsent(resolve(dataDir, config.lab)).includes(name)) {
     throw new WattmeshError({
       code: 'NODE_UNKNOWN',
       message: `this node's testnet has no stopped node "${name}" on this machine`,

@@ -18,7 +18,7 @@ export const LAB_VERBS = [
   'corrupt',
 ] as const;
 
-/** The faults that a command can end: `start` and `resume` the first two, `skew` the last, and `heal` the others. */
+/** The faults that a command can end: `start` and `resume` the first two, `peers unban` a `ban`, `skew` the last, and `heal` the others. */
 const FAULT_KINDS = [
   'down',
   'paused',
@@ -27,6 +27,8 @@ const FAULT_KINDS = [
   'black-hole',
   'slow',
   'throttle',
+  'ban',
+  'automatic-ban',
   'skew',
 ] as const;
 
@@ -92,7 +94,10 @@ function finalityStall() {
     isCertain: z.boolean().describe('false: skewed clocks or slow links may stop finality, and need not'),
     message: text(),
     remedy: text(8000),
-    outlastsFaults: z.literal(true).optional().describe('miners were removed, or told to stop mining'),
+    outlastsFaults: z
+      .literal(true)
+      .optional()
+      .describe('miners were removed, told to stop mining, or banned by an owner'),
   });
 }
 

@@ -25,7 +25,7 @@ function listRemedies({ activeFaults, verbs }: Testnet): Remedy[] {
     activeFaults.flatMap(({ kind, nodes }) => (kinds.includes(kind) ? nodes : []));
 
   const down = listNodes('down');
-  const cut = listNodes('partition', 'topology', 'black-hole');
+  const cut = listNodes('partition', 'topology', 'black-hole', 'automatic-ban');
   const affected = {
     // Only a running node's clock can be reset.
     skew: listNodes('skew').filter((name) => !down.includes(name)),

@@ -27,6 +27,8 @@ export const nodes = {
     'black-hole': 'black hole',
     slow: 'slow links',
     throttle: 'download throttled',
+    ban: "link cut by an owner's ban",
+    'automatic-ban': 'link cut by an automatic ban',
     skew: 'clock skewed',
   },
   /** For the picture, which has little room. */

@@ -1,12 +1,12 @@
-/** `actions.jsonl`: what commands and programs did to a testnet. It is not in the journals, because each has one writer. */
+/** `actions.jsonl`: a testnet's faults, bans, stops and exits. They are not in the journals, because each has one writer. */
 import { existsSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { journalPath, MAX_TIME_MS } from '../../../node/daemon/testnet-support/journal.ts';
-import { nodeFolder } from '../../../node/inputs/community/folder.ts';
-import { appendFileAtomic, writeFileAtomic } from '../../../node/platform/files/atomic-write.ts';
-import { createFolder } from '../../../node/platform/files/folder-watch.ts';
-import { parseJsonLines } from '../../../node/platform/files/json-lines.ts';
+import { nodeFolder } from '../../inputs/community/folder.ts';
+import { appendFileAtomic, writeFileAtomic } from '../../platform/files/atomic-write.ts';
+import { createFolder } from '../../platform/files/folder-watch.ts';
+import { parseJsonLines } from '../../platform/files/json-lines.ts';
+import { journalPath, MAX_TIME_MS } from './journal.ts';
 
 function createSchema() {
   const time = z.number().min(0).max(MAX_TIME_MS);

@@ -1,0 +1,47 @@
+import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, utimesSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { ownRecord } from '../launcher/processes.ts';
+import { writeNodeProcess } from '../launcher/state.ts';
+import { keepFolder } from './kept-folders.ts';
+
+function openParent() {
+  const parent = mkdtempSync(join(tmpdir(), 'wattmesh-kept-'));
+  onTestFinished(() => rmSync(parent, { recursive: true }));
+
+  const locate = (name) => join(parent, `wattmesh-testnet-${name}`);
+  return {
+    locate,
+    /** Keeps the folders with these numbers, one second apart. */
+    keep(from, until) {
+      for (let number = from; number < until; number++) {
+        mkdirSync(locate(number));
+        keepFolder(locate(number));
+        utimesSync(join(locate(number), 'kept'), number, number);
+      }
+    },
+    listGone: (...names) => names.filter((name) => !existsSync(locate(name))),
+  };
+}
+
+it('deletes the oldest kept folder when there is a 21st', () => {
+  const { keep, listGone } = openParent();
+  const numbers = Array.from({ length: 20 }, (_, i) => i);
+
+  keep(0, 20);
+  expect(listGone(...numbers)).toEqual([]);
+  keep(20, 22);
+  expect(listGone(...numbers, 20, 21)).toEqual([0, 1]);
+});
+
+it('deletes no folder of a running test, no copy, and none that was started again', () => {
+  const { locate, keep, listGone } = openParent();
+  mkdirSync(locate('live'));
+  keep(0, 2);
+  cpSync(locate(0), locate('copy'), { recursive: true, preserveTimestamps: true });
+  writeNodeProcess(locate(1), 'n01', { ...ownRecord(locate(1)), startedMs: 0 });
+
+  keep(2, 23);
+  expect(listGone('live', 'copy', 0, 1, 2, 3)).toEqual([0, 2]);
+});
