@@ -501,6 +501,24 @@ describe('stops and starts', () => {
     ]);
   });
 
+  it('keep their order on a standing clock that the node had passed, and name a new build', () => {
+    const net = createFolder();
+    const start = (build) => net.note(['n04'], 20, { event: 'started', version: '1.0.0', build });
+    net.tip(['n04'], 20.03, 'a', 1);
+
+    for (const build of ['aa', 'bb']) {
+      net.act(20, 'kill', 'killed', ['n04']);
+      start(build);
+    }
+
+    expect(net.tell().slice(1)).toEqual([
+      '12:00:20 n04 killed',
+      '12:00:20 n04 started',
+      '12:00:20 n04 killed',
+      '12:00:20 n04 started on build 1.0.0+bb',
+    ]);
+  });
+
   it('are one line for a save, and show a crash', () => {
     const net = createFolder();
     net.act(20, 'save', 'restarted for a save', ALL);
