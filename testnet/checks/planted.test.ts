@@ -41,7 +41,8 @@ function inventIntents() {
 function judge(...plants) {
   const seen = JSON.parse(RECORDING);
   // The recording's release served neither bugs nor intents.
-  for (const { activity } of seen.nodes) Object.assign(activity, { bugs: [], intents: inventIntents() });
+  for (const { activity } of seen.nodes)
+    Object.assign(activity, { bugs: [], refusedBlocks: [], intents: inventIntents() });
   for (const { activity } of seen.nodes) activity.history.automaticBans = [];
   for (const plant of plants) plant(seen);
 
@@ -149,6 +150,9 @@ const UNRELATED = {
 };
 
 const PLANTS = {
+  'no node refused a block, except during an attack': set(({ nodes }) => nodes[1].activity, {
+    refusedBlocks: [{ height: 3, hash: 'aa', author: 'p-0002', rule: 'BLOCK_STATE_ROOT', atMs: at(9) }],
+  }),
   'final blocks never conflict or change': set(observation, { conflicts: violations }),
   'no node dies by itself': set(observation, { exits: violations }),
   'all nodes share one tip': set(observation, { splits: violations }),

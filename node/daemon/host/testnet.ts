@@ -20,6 +20,7 @@ import {
 } from '../roles/metering/household-file.ts';
 import type { Metering } from '../roles/metering/metering.ts';
 import type { ObservationSource } from '../roles/oracle/oracle.ts';
+import type { Refusal } from '../store/chain/refused-blocks.ts';
 import type { ReorgRecord } from '../store/chain/reorg-record.ts';
 import { watchBans } from '../testnet-support/ban-watch.ts';
 import { openDecisionRecord, recordDecisions } from '../testnet-support/decisions.ts';
@@ -92,6 +93,7 @@ export function observeTestnet({ folder, config, log, stack }: Host, core: Core,
     onPolicy: (entry: Extract<JournalEntry, { event: 'policy' }>) => journal.note(entry),
     onMined: ({ height, id }: { height: number; id: Uint8Array }) =>
       journal.note({ event: 'mined', height, hash: id.toHex(), atMs: chainClock.wallMs() }),
+    onIgnored: (refusal: Refusal) => noteRefusal(journal, refusal),
     onAbandoned: ({ forkHeight, tipHeight: oldHeight, tipId }: AbandonedBranch) =>
       journal.note({ event: 'abandoned', forkHeight, oldHeight, oldHash: tipId.toHex(), ...readStamp() }),
 
@@ -107,6 +109,7 @@ export function observeTestnet({ folder, config, log, stack }: Host, core: Core,
       }
 
       noteFates(notice);
+      if (notice.type === 'invalid') noteRefusal(journal, { ...notice, source: 'peer' });
       if (notice.type === 'dropped') noteDrop(journal, core, notice);
     },
   };
@@ -125,6 +128,11 @@ export function openHouseholdFile({ folder, log }: Host, testnet: TestnetObserve
 function noteReorganisation(journal: Journal, record: ReorgRecord): void {
   const reorg = { ...describeReorganisation(record), blocks: describeOrphans(record) };
   journal.note({ event: 'reorganised', reorg, realMs: readRealMs() });
+}
+
+function noteRefusal(journal: Journal, { node, violation, source }: Refusal): void {
+  const block = { height: node.height, hash: node.idHex, miner: accountName(node.author) };
+  journal.note({ event: 'invalid', block, rule: violation.code, source, ...readStamp() });
 }
 
 function locateChain({ chain }: Core): ChainPosition {

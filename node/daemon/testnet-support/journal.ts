@@ -79,6 +79,8 @@ export type JournalEntry =
   | { event: 'reorganised'; reorg: Result<'chain_getReorgs'>[number]; realMs?: number }
   /** A deep fork, at the restart that follows it. */
   | ({ event: 'abandoned'; forkHeight: number; oldHeight: number; oldHash: string } & Stamp)
+  /** A block broke a rule. With `store`, a start found it on disk, and ignored its branch. */
+  | ({ event: 'invalid'; block: Required<JournalBlock>; rule: string; source: 'peer' | 'store' } & Stamp)
   /** Of a client's write on this node (`isWrite`), or of transactions whose block was orphaned. */
   | ({
       event: 'fate';
@@ -233,6 +235,7 @@ function createEntrySchemas(): Record<JournalEntry['event'], z.ZodType> {
       realMs: time.optional(),
     }),
     abandoned: timed.extend({ forkHeight: z.int(), oldHeight: z.int(), oldHash: z.string() }),
+    invalid: timed.extend({ block: block.required(), rule: z.string(), source: z.enum(['peer', 'store']) }),
     fate: timed.extend({
       ids: z.array(z.string()),
       fate: z.enum(FATES),

@@ -26,7 +26,7 @@ function describeFinality(access: NodeAccess, refused: RefusedBlock, isStalled: 
   if (isCatchingUp) return 'this node is catching up, and cannot tell yet whether its chain still finalises';
   if (authors >= quorum && !isStalled) return "this node's chain still finalises";
 
-  const count = `${authors} of ${minerCount} miners have extended it since, and ${quorum} are needed`;
+  const count = `it has since been extended by ${authors} of ${minerCount} miners, and ${quorum} are needed`;
   const isEarly = access.nowMs() < refused.refusedAtMs + windowBlocks * params.spacingMs;
   if (isEarly && !isStalled)
     return `it is too early to tell whether this node's chain still finalises: ${count}`;
@@ -38,12 +38,12 @@ function describeFinality(access: NodeAccess, refused: RefusedBlock, isStalled: 
 function adviseOnPeer({ config, network }: NodeAccess): string {
   const compare =
     config.lab === null
-      ? "compare this node with the miner's, by folder or URL: wattmesh chain compare NODE NODE"
-      : `compare this node with the miner's: wattmesh chain compare ${config.name} NODE`;
-  const advice = `the miner's build has other rules, so ${compare}; then restart the faulty node on a corrected build`;
+      ? "find where this node's rules differ from the miner's, giving both by folder or URL: wattmesh chain compare NODE NODE"
+      : `find where this node's rules differ from the miner's: wattmesh chain compare ${config.name} NODE`;
+  const advice = `${compare}; then restart the faulty node on a corrected build`;
   if (!network.bans().some(({ by }) => by === 'node')) return advice;
 
-  return `${advice}; to admit a corrected peer before its ban ends, find it in wattmesh peers --banned, and run wattmesh peers unban PEER`;
+  return `${advice}; to lift this node's ban of a corrected peer: wattmesh peers unban PEER`;
 }
 
 function adviseOnStore({ network }: NodeAccess): string {

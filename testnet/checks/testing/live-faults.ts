@@ -33,6 +33,13 @@ export const EDITS: [path: string, from: string, to: string][] = [
     if (process.env.PLANT === 'caught-bug') throw new TypeError('planted');`,
   ],
   [
+    'node/chain/core/execution.ts',
+    'return isViolation(result) ? result : (checkExecution(block, result) ?? result);',
+    `if (process.env.PLANT === 'other-rules' && process.argv.join().includes('n02') && height >= 24)
+      return { code: 'BLOCK_STATE_ROOT', message: 'planted' };
+    return isViolation(result) ? result : (checkExecution(block, result) ?? result);`,
+  ],
+  [
     'node/daemon/api/net.ts',
     'access.network.controls.drop(peerId)',
     "process.env.PLANT === 'wrong-ban' ? (access.network.penalise(peerId, 100, 'planted'), { peerId, wasConnected: true, wasAdded: false }) : access.network.controls.drop(peerId)",
@@ -230,6 +237,12 @@ export const LIVE_FAULTS: LiveFault[] = [
     scenario: killFromOutside(isDeclared),
     fails: ['no transaction was lost', ...(isDeclared ? [] : ['no node dies'])],
   })),
+  {
+    plant: 'other-rules',
+    command: PACED,
+    scenario: 'await net.advance({ blocks: 30 });',
+    fails: ['no node refused a block'],
+  },
   {
     plant: 'wrong-ban',
     command: PACED,

@@ -27,6 +27,7 @@ export interface TestnetEvent {
     | 'save'
     | 'reorg'
     | 'loss'
+    | 'refusal'
     | 'finalityStalled'
     | 'finalityResumed'
     | 'accepted'
@@ -51,6 +52,8 @@ export interface TestnetEvent {
   reorg?: { depth: number; forkHeight: number; blocks: TestnetBlock[]; writes: string[]; wasLost?: true };
   /** The blocks that a node had when it stopped, and lacked at its next start. `hash` is that of the highest. */
   loss?: { fromHeight: number; toHeight: number; hash: string };
+  /** Of a refusal: the error code of the rule that `block` breaks. */
+  rule?: string;
   /** Where finality stalled or resumed. */
   finalHeight?: number;
 }

@@ -23,6 +23,7 @@ import { listLifecycle } from './lifecycle.ts';
 import { mergeSightings, type Sighting } from './merge.ts';
 import { type Traced, traceChains } from './moves.ts';
 import { shortenId } from './names.ts';
+import { listRefusals } from './refusals.ts';
 import { compareStamps, type Entry, listEntries, readSources, type Sources } from './sources.ts';
 
 export interface HistoryOptions {
@@ -51,6 +52,7 @@ function findSubject(sources: Traced, query: string): { id: string; kind: 'block
 
   for (const id of listWriteIds(sources)) offer(id, 'transaction');
   for (const [, { hash }] of listEntries(sources, 'tip')) offer(hash, 'block');
+  for (const [, { block }] of listEntries(sources, 'invalid')) offer(block.hash, 'block');
   for (const hash of sources.blocks.keys()) offer(hash, 'block');
   for (const { blocks } of listDrops(sources)) {
     for (const { hash, transactions = [] } of blocks) {
@@ -118,11 +120,12 @@ function tellLife(sources: Traced, query: string): { events: TestnetEvent[]; not
   const ofWrites = listLives(sources, writeIds, writes).filter(({ content }) => content.block?.hash === id);
   const events = mergeSightings([
     ...listLosses(sources, id),
+    ...listRefusals(sources, id),
     ...reorgs,
     ...listBlockLife(sources, id),
     ...ofWrites,
   ]);
-  const isOpen = !events.some(({ type }) => type === 'final' || type === 'reorg');
+  const isOpen = !events.some(({ type }) => type === 'final' || type === 'reorg' || type === 'refusal');
   return { events, notes: isOpen ? explainOpenBlock(sources, id) : [] };
 }
 
@@ -185,6 +188,7 @@ export function readHistory(
   const events = mergeSightings([
     ...lifecycle.sightings,
     ...listLosses(sources),
+    ...listRefusals(sources),
     ...reorgs.filter(isShown),
     ...listLives(sources, writeIds, writes),
     ...listStalls(sources, manifest),

@@ -215,6 +215,22 @@ function listTalks(access: NodeAccess, entries: JournalContent['entries'], name:
   return [...recorded.filter(({ step }) => !steps.has(step)), ...logged];
 }
 
+/** Keeps a response within its size limit. */
+const MAX_REFUSED_BLOCKS = 1000;
+
+function listRefusedBlocks(entries: JournalContent['entries']): Result<'lab_getActivity'>['refusedBlocks'] {
+  return entries
+    .filter((entry) => entry.event === 'invalid')
+    .slice(-MAX_REFUSED_BLOCKS)
+    .map(({ block: { height, hash, miner }, rule, atMs }) => ({
+      height,
+      hash,
+      author: miner,
+      rule,
+      atMs: Math.floor(atMs),
+    }));
+}
+
 function readActivity(
   access: NodeAccess,
   { entries, isFull }: JournalContent,
@@ -250,6 +266,7 @@ function readActivity(
     ...(range.node !== undefined &&
       range.steps > 0 && { negotiation: nameStrategy(readSettings(access, range.node)) }),
     bugs: range.node === undefined ? access.bugs?.list() : readBugs(findFolder(access, range.node)),
+    refusedBlocks: listRefusedBlocks(entries),
     ...(range.steps > 0 && {
       hasOwnPrices: hasOwnPrices(access, range.node),
       hasDevice: hasDevice(readSettings(access, range.node)),

@@ -16,6 +16,7 @@ import {
 import { ending } from './ending.ts';
 import { method } from './method.ts';
 import { proof, proofParams, SAMPLE_PROOF } from './proof.ts';
+import { refusal, refusedBlockMethods } from './refused-blocks.ts';
 import {
   SAMPLE_AS_OF,
   SAMPLE_HASH,
@@ -93,15 +94,6 @@ function info() {
     firstHeight: uint32().describe('lowest stored block height; 0: full history'),
     ended: ending().optional().describe('only under `testnet open`'),
     asOf: asOf(),
-  });
-}
-
-function refusal() {
-  return z.strictObject({
-    rule: text(60).describe('the error code of the broken rule'),
-    message: text(),
-    refusedAtMs: ms(),
-    source: z.enum(['peer', 'store']).describe("store: a start found it in this node's own database"),
   });
 }
 
@@ -280,39 +272,7 @@ export const chainMethods = {
       ),
     example: () => ({ params: { limit: 10 }, result: [SAMPLE_REORGANISATION] }),
   }),
-  chain_getRefusedBlocks: method({
-    summary:
-      "List the last blocks that had valid work and a miner's signature, but broke a rule, newest first",
-    access: 'read',
-    light: false,
-    result: () =>
-      z.array(
-        z.strictObject({
-          height: uint32(),
-          hash: hash(),
-          parentHash: hash(),
-          author: accountName(),
-          ...refusal().shape,
-          warns: z.boolean().describe('it still raises the warning BLOCK_REFUSED'),
-        }),
-      ),
-    example: () => ({
-      params: {},
-      result: [
-        {
-          height: 42,
-          hash: SAMPLE_HASH,
-          parentHash: SAMPLE_PARENT,
-          author: 'p-0003',
-          rule: 'BLOCK_ORDER',
-          message: 'transaction 1 is out of canonical order',
-          refusedAtMs: SAMPLE_HEADER.timestampMs,
-          source: 'peer' as const,
-          warns: true,
-        },
-      ],
-    }),
-  }),
+  ...refusedBlockMethods,
   chain_getCheckpoint: method({
     summary: 'Get the newest final sync checkpoint at or below a height, for the setting chain.checkpoint',
     access: 'read',

@@ -1,7 +1,10 @@
 /** Forks below the reorganisation depth, which is shortened here. Eleven miners; finality stalls after block 200. */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
+import { executeBody } from '../../../../chain/consensus/apply-block.ts';
 import { NO_CONFLICTS } from '../../../../chain/consensus/conflicts.ts';
+import type { ExecuteBlock } from '../../../../chain/core/execution.ts';
 import { accountSigner } from '../../../../chain/market/testing/helpers.ts';
+import { violation } from '../../../../chain/market/violation.ts';
 import { decode, encode } from '../../../../chain/protocol/codec.ts';
 import { BlocksAnswer, Status } from '../../../../chain/protocol/wire.ts';
 import { decodeCommit, encodeCommit } from '../../../../platform/storage/commit.ts';
@@ -43,6 +46,15 @@ async function meet(store: Store, peer: PeerRequest, keepBlocks: number | null =
   const { core, damage } = await open(store, keepBlocks);
   expect(damage).toEqual([]);
   return core.chain;
+}
+
+/** Syncs until the peer is penalised for a broken rule, and returns the core's notices of invalid blocks. */
+async function listRefused(node: Awaited<ReturnType<typeof open>>, peer: PeerRequest) {
+  const step = vi.spyOn(node.core, 'step');
+  await expect(syncTo(node, ALL, peer)).rejects.toThrow(/^(ADMIN|TX|BLOCK)_/);
+
+  const effects = step.mock.results.flatMap(({ value }) => value);
+  return effects.flatMap(({ notice }) => (notice?.type === 'invalid' ? notice : []));
 }
 
 describe('a full node', () => {
@@ -122,9 +134,22 @@ describe('a full node', () => {
       );
       return encode(BlocksAnswer, blocks);
     };
-    await expect(syncTo(await open(store), ALL, lying)).rejects.toThrow(/^(ADMIN|TX|BLOCK)_/);
+    // The header's miner is not to blame for another body.
+    expect(await listRefused(await open(store), lying)).toEqual([]);
     const { core, damage } = await open(store);
     expect([core.chain.tip().idHex, damage]).toEqual([tipOf(justifies195), []]);
+  });
+
+  it('announces the block of a deep fork that breaks a rule of its build', async () => {
+    const disputed = justifies192.nodes[258]!;
+    const broken = violation('BLOCK_STATE_ROOT', 'differs');
+    const execute: ExecuteBlock = (rules, input, block) =>
+      block.id.toHex() === disputed.idHex ? broken : executeBody(rules, input, block);
+    const node = await openFull(await storeOn(justifies195), null, { limits, execute });
+
+    expect(await listRefused(node, await peerOn(justifies192))).toMatchObject([
+      { node: { idHex: disputed.idHex }, block: justifies192.blocks.get(disputed.idHex), violation: broken },
+    ]);
   });
 });
 
