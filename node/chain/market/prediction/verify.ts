@@ -38,11 +38,12 @@ function comparePredictions(expected: Prediction, found: Prediction): Prediction
   note('issuedStep', { expected: expected.issuedStep, found: found.issuedStep });
   note('firstTargetStep', { expected: expected.firstTargetStep, found: found.firstTargetStep });
   for (const list of LISTS) {
-    const length = Math.max(expected[list].length, found[list].length);
-    for (let i = 0; i < length; i++) {
-      if (expected[list][i] === found[list][i]) continue;
+    const wanted = expected[list];
+    const given = found[list];
+    for (let i = 0; i < Math.max(wanted.length, given.length); i++) {
+      if (wanted[i] === given[i]) continue;
       const name = list === 'factorsBps' ? (FACTOR_NAMES[i] ?? i) : i;
-      note(`${list}[${name}]`, { expected: expected[list][i] ?? -1, found: found[list][i] ?? -1 });
+      note(`${list}[${name}]`, { expected: wanted[i] ?? -1, found: given[i] ?? -1 });
     }
   }
 
@@ -90,7 +91,10 @@ export function createPredictionCheck(
       factorsBps.splice(0, OWN_FACTOR, ...fixed);
     }
 
-    const errorBps = Math.max(...community.confidencesBps.map((of, i) => of - found.confidencesBps[i]!));
+    const errorBps = community.confidencesBps.reduce(
+      (most, of, i) => Math.max(most, of - found.confidencesBps[i]!),
+      -Infinity,
+    );
     const expected = predictHousehold(community, inputs.usualShareBps, { member, factorsBps, errorBps });
     return [...rootDiffers, ...comparePredictions(expected, found)];
   };
