@@ -136,11 +136,11 @@ export async function simulatePolicy(
 
   const exact = equalBytes(both.actual.stateRoot(), last.signed.header.body.stateRoot);
   const rows = describeDifference(differenceOf(both));
-  const { steps } = both.actual.tally();
+  const { lastStep, settledSteps } = both.actual.tally();
   return {
     fromStep: asked.fromStep,
-    toStep: steps.at(-1)?.step ?? null,
-    settledSteps: steps.length,
+    toStep: lastStep,
+    settledSteps,
     blocks,
     exact,
     policy: {

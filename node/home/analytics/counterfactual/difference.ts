@@ -1,7 +1,7 @@
 /** Compares two replays of one chain. */
 import { FIGURES } from '../../../chain/accounting/figures.ts';
 import { sumBigints } from '../../../platform/util/sums.ts';
-import { type KpiKey, kpisOf } from '../kpi/kpi-table.ts';
+import { type KpiKey, kpisOfTotals } from '../kpi/kpi-table.ts';
 import type { ChainReplay } from './replay.ts';
 import type { MemberTally, PolicySuspension, Tally } from './tally.ts';
 
@@ -83,7 +83,7 @@ function countMembers(tally: Tally, isMeant: (member: MemberTally) => boolean): 
 
 export function differenceOf(replays: Pair<ChainReplay>): PolicyDifference {
   const tallies = pairOf((replay) => replay.tally(), replays);
-  const tables = pairOf((tally) => kpisOf(tally.steps), tallies);
+  const tables = pairOf((tally) => kpisOfTotals(tally.totals, {}), tallies);
   const members = [...tallies.actual.members.keys()].sort((a, b) => a - b);
   return {
     fundNanoEur: pairOf((replay) => replay.fundNanoEur(), replays),

@@ -191,10 +191,14 @@ it('applies sharing terms only to the upgraded steps of a chain', () => {
   record((step) => (step === 2 ? [upgradeFileBody({ version: 6, fromStep: 4 })] : []));
   const sharing = { ...DEFAULT_SHARING, networkMicroEurPerKwh: 2000 };
   const actual = replay(null);
-  const simulated = replay({ ...NONE, tariff: { ...NONE.tariff, sharing } });
+  const policy = { ...NONE, tariff: { ...NONE.tariff, sharing } };
+  const simulated = replay(policy);
   expect(actual.stateRoot().toHex()).toBe(root);
   expect(simulated.refused().size).toBe(0);
-  const { steps } = simulated.tally();
-  expect(steps.slice(0, 4)).toEqual(actual.tally().steps.slice(0, 4));
-  expect(steps.slice(4).map((step) => step.networkFeesNanoEur)).toEqual([2_000_000n, 2_000_000n]);
+
+  const sumsOf = (under, step) => replay(under, { toStep: step }).tally().totals.sums;
+  for (const step of [0, 1, 2, 3]) expect(sumsOf(policy, step)).toEqual(sumsOf(null, step));
+  const feesOf = (step) =>
+    sumsOf(policy, step).networkFeesNanoEur - sumsOf(policy, step - 1).networkFeesNanoEur;
+  expect([feesOf(4), feesOf(5)]).toEqual([2_000_000n, 2_000_000n]);
 });
