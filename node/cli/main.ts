@@ -1,4 +1,5 @@
 /** CLI entry point: parses the arguments, runs one command and maps the outcome to an exit code. */
+import { installHasher } from '../platform/crypto/hasher.ts';
 import { isLackOfSpace } from '../platform/files/no-space.ts';
 import { asPathError } from '../platform/files/path-errors.ts';
 import { completeShortWrites } from '../platform/files/redirected-output.ts';
@@ -39,6 +40,7 @@ export async function main(argv: readonly string[]): Promise<void> {
   try {
     endWithNpm();
     completeShortWrites(process.stdout);
+    await installHasher();
     await runCommandLine(argv);
   } catch (thrown) {
     const error = asPathError(thrown);

@@ -9,7 +9,6 @@ import { accountName, NOBODY } from '../../../chain/protocol/accounts.ts';
 import { finalityLines } from '../../../outputs/proofs/finality-notes.ts';
 import { proofRules } from '../../../outputs/proofs/verify.ts';
 import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
-import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { equalBytes } from '../../../platform/util/bytes.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { genesisRootFrom, readText } from '../../document-files.ts';
@@ -99,7 +98,6 @@ export async function verifyBundleFile(
   json: boolean,
   checkpoints?: readonly string[],
 ): Promise<void> {
-  await installHasher();
   const trusted = genesis === undefined ? null : genesisRootFrom(genesis);
   const checked = checkCommunity(checkBundle(readText(path), proofRules(checkpoints)), trusted);
   printResult(json, bundleJson(checked), () => bundleLines(checked));

@@ -4,7 +4,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { RpcClient } from '../../../daemon/rpc/client.ts';
 import { colorsOf } from '../../../outputs/reports/terminal/colors.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
-import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { hasManualClock } from '../../connect.ts';
 import { withInterrupt } from '../../interrupt.ts';
@@ -66,7 +65,6 @@ export async function check(
   args: NodeOptions & { name: string; file: string | undefined; answer: string | undefined },
 ): Promise<void> {
   const lesson = requireLesson(args.name);
-  await installHasher();
   const target = await findNode(args);
   const { client } = target;
   const { file, answer } = args;

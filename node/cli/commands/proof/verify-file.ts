@@ -4,7 +4,6 @@ import { jsonOf } from '../../../daemon/rpc/codec.ts';
 import { requireCertificate } from '../../../outputs/proofs/certificate-file.ts';
 import { countWitnesses } from '../../../outputs/proofs/finality-notes.ts';
 import { proofRules, requireFinal, requireProof } from '../../../outputs/proofs/verify.ts';
-import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { genesisRootFrom, readText } from '../../document-files.ts';
 import { printResult } from '../../output.ts';
 import { certificateLines, provenLines } from './verify.ts';
@@ -19,7 +18,6 @@ interface Options {
 }
 
 export async function verifyFile(args: Options): Promise<void> {
-  await installHasher();
   const trusted = args.genesis === undefined ? null : genesisRootFrom(args.genesis);
   const text = readText(args.file);
   // Load the signature library before the timer starts, like the hasher.

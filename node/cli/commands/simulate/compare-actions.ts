@@ -31,7 +31,6 @@ import { policyWarnings } from '../../../outputs/reports/policy.ts';
 import { periodText } from '../../../outputs/reports/run-sentences.ts';
 import { wrapText } from '../../../outputs/reports/terminal/paragraph.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
-import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { LESS_INLINING } from '../../../platform/util/runtime-settings.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { withInterrupt } from '../../interrupt.ts';
@@ -131,7 +130,6 @@ export async function compare(args: CompareArguments): Promise<void> {
     PRINTED.warn(text);
   });
   const folder = makeOutFolder(args.out);
-  await installHasher();
   setFlagsFromString(LESS_INLINING);
 
   let done = 0;

@@ -6,7 +6,6 @@ import { minimise } from '../../../lab/simulation/swarm/minimise.ts';
 import { keepPlan, readPlan } from '../../../lab/simulation/swarm/plan-file.ts';
 import { type RunResult, runPlan } from '../../../lab/simulation/swarm/run-plan.ts';
 import { runSwarm, type SeedResult, type SwarmReport } from '../../../lab/simulation/swarm/swarm.ts';
-import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { LATE_OPTIMISATION } from '../../../platform/util/runtime-settings.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
@@ -21,7 +20,6 @@ function cpuMs(): number {
 
 export async function swarm(args: SwarmArguments): Promise<void> {
   for (const flag of LATE_OPTIMISATION) setFlagsFromString(flag);
-  await installHasher();
   const failed: SeedResult[] = [];
   const report = await withInterrupt((signal) =>
     runSwarm({
@@ -92,7 +90,6 @@ function reportLines(report: SwarmReport): string[] {
 }
 
 export async function replay(args: ReplayArguments): Promise<void> {
-  await installHasher();
   const { nodes, everything, pace, protocol } = args;
   const plan = /^\d{1,18}$/.test(args.plan)
     ? drawPlan(BigInt(args.plan), { nodes, everything, pace, protocol })

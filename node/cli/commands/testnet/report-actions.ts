@@ -16,7 +16,6 @@ import type { Summary } from '../../../outputs/reports/chain/summary.ts';
 import { describeNodeRun } from '../../../outputs/reports/closing.ts';
 import type { PolicyEffect } from '../../../outputs/reports/effect.ts';
 import { policyWarnings } from '../../../outputs/reports/policy.ts';
-import { installHasher } from '../../../platform/crypto/hasher.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { checkAddress, checkCount, type TestnetArguments } from '../../options.ts';
@@ -106,7 +105,6 @@ async function measureEffect(
   const prosumers = nodes.filter(({ roles }) => roles.includes('light')).length;
   const light = prosumers === 0 ? null : { nodesPerProcess, prosumers };
 
-  await installHasher();
   const choice = {
     ...manifest,
     community: null,
