@@ -28,10 +28,17 @@ import { fastWork } from './long-chain.ts';
 const FINAL_DEPTH = 32;
 const PROGRESS_BLOCKS = 50_000;
 
-async function* mine(document: GenesisDocument, length: number) {
+interface Shape {
+  members: number;
+  blocks: number;
+  /** Adds negotiated trades and missing readings. */
+  isVaried?: boolean;
+}
+
+async function* mine(document: GenesisDocument, { blocks: length, isVaried = false }: Shape) {
   const { genesis } = document;
   const rules = { genesis, genesisRoot: genesisRoot(genesis), verifier: loadVerifier().verifier };
-  const traffic = createTraffic(rules.genesisRoot, genesis.members.length);
+  const traffic = createTraffic(rules.genesisRoot, genesis.members.length, isVaried);
   const signers = createSigners('account', MINERS);
   const work = await fastWork();
   const rng = createRng(1n);
@@ -67,13 +74,14 @@ async function* mine(document: GenesisDocument, length: number) {
   }
 }
 
-async function writeChain(dir: string, document: GenesisDocument, length: number): Promise<void> {
+async function writeChain(dir: string, document: GenesisDocument, shape: Shape): Promise<void> {
+  const length = shape.blocks;
   const log = { info() {}, warn: (_: object, message: string) => process.stderr.write(`${message}\n`) };
   const store = createChainStore(await openLevelStore(dir, { log }), 0n);
   store.index.enable();
   const blocks: PersistBatch['blocks'] = [];
   let kept: PersistBatch['snapshots'] = [];
-  for await (const { state, ...stored } of mine(document, length)) {
+  for await (const { state, ...stored } of mine(document, shape)) {
     const { height, id } = stored.node;
     blocks.push(stored);
     if (height % PROGRESS_BLOCKS === 0) process.stderr.write(`generated ${height} of ${length} blocks\n`);
@@ -101,16 +109,16 @@ async function writeChain(dir: string, document: GenesisDocument, length: number
  */
 export async function loadFoundedChain(
   dist: string,
-  { members, blocks }: { members: number; blocks: number },
+  shape: Shape,
 ): Promise<{ root: string; genesis: string }> {
-  const { genesisText: genesis, genesisHash } = foundCommunity(members);
-  const root = join(dist, `ageing-${blocks}-${genesisHash.slice(-8)}`);
+  const { genesisText: genesis, genesisHash } = foundCommunity(shape.members);
+  const root = join(dist, `${shape.isVaried ? 'varied' : 'ageing'}-${shape.blocks}-${genesisHash.slice(-8)}`);
 
   if (!existsSync(root)) {
     const partial = `${root}.new`;
     rmSync(partial, { recursive: true, force: true });
     createFolder(partial, genesis, { member: MINERS });
-    await writeChain(dataFolder(partial).chain, genesisFromJson(genesis), blocks);
+    await writeChain(dataFolder(partial).chain, genesisFromJson(genesis), shape);
     renameSync(partial, root);
   }
 

@@ -1,7 +1,7 @@
 /** Members with a founded community's defaults, and their transactions per step. */
 
 import { createHash } from 'node:crypto';
-import { ask, bid, observation, reading } from '../../node/chain/market/testing/helpers.ts';
+import { ask, bid, contract, observation, reading } from '../../node/chain/market/testing/helpers.ts';
 import { type Signer, transactionMessage } from '../../node/chain/protocol/signing.ts';
 import type { Transaction, TransactionBody } from '../../node/chain/protocol/types.ts';
 import { PROTOCOL_VERSION } from '../../node/chain/protocol/types.ts';
@@ -18,6 +18,8 @@ import { HOUR_MS } from '../../node/platform/util/time.ts';
 export const MINERS = 10;
 export const STEPS_PER_DAY = 96;
 export const BLOCKS_PER_DAY = 2880;
+/** In varied traffic, one pair of neighbours in so many negotiates a trade, and one reading in so many is missing. */
+const ONE_IN = { negotiates: 4, missing: 40 };
 const ORACLES = [3, 4, 5];
 /** Early enough for five years of blocks to lie in the past. */
 const START_MS = Date.UTC(2020, 0, 1);
@@ -73,8 +75,11 @@ export function foundFromFile(
   });
 }
 
-/** All members trade in every step. Buyers and sellers swap daily, so that none reaches the credit limit. */
-export function createTraffic(genesisRoot: Uint8Array, members: number) {
+/**
+ * All members trade in every step. Buyers and sellers swap daily, so that none reaches the credit limit. Varied
+ * traffic also has negotiated trades and missing readings.
+ */
+export function createTraffic(genesisRoot: Uint8Array, members: number, isVaried: boolean) {
   const accounts = createSigners('account', members);
   const meters = createSigners('meter', members);
   const oracles = createSigners('oracle', members);
@@ -83,13 +88,23 @@ export function createTraffic(genesisRoot: Uint8Array, members: number) {
   const rng = createRng(1n);
   const buys = (step: number, member: number) => (member + Math.floor(step / STEPS_PER_DAY)) % 2 === 0;
   const plannedWh = (step: number, member: number) => 60 + ((7 * step + 13 * member) % 41);
-  const signed = (body: TransactionBody, signer: Signer): Transaction => ({
+  const signed = (body: TransactionBody, ...signers: Signer[]): Transaction => ({
     body,
-    signatures: [signer.sign(transactionMessage(genesisRoot, body))],
+    signatures: signers.map((signer) => signer.sign(transactionMessage(genesisRoot, body))),
   });
+
+  const negotiate = (step: number, buyer: number): Transaction[] => {
+    const seller = (buyer + 1) % members;
+    if (!buys(step, buyer) || buys(step, seller) || rng.below(ONE_IN.negotiates) > 0) return [];
+
+    const terms = { energyWh: 10 + rng.below(20), price: 150_000 + rng.below(50_000), expiryHeight: 2 ** 31 };
+    return [signed(contract({ step, seller, buyer, ...terms }), accounts[seller]!, accounts[buyer]!)];
+  };
+
   return {
     orders: (step: number): Transaction[] => [
       ...ORACLES.map((member, oracle) => signed(observation(step, oracle, 100_000), oracles[member]!)),
+      ...(isVaried ? accounts.flatMap((_, buyer) => negotiate(step, buyer)) : []),
       ...accounts.map((signer, account) => {
         const order = { step, account, energyWh: plannedWh(step, account) };
         const margin = rng.below(40_000);
@@ -101,9 +116,10 @@ export function createTraffic(genesisRoot: Uint8Array, members: number) {
     ],
     /** Call once per step, in order. */
     readings: (step: number): Transaction[] =>
-      registers.map((register, member) => {
+      registers.flatMap((register, member) => {
         register[buys(step, member) ? 'importWh' : 'exportWh'] +=
           plannedWh(step, member) + rng.below(21) - 10;
+        if (isVaried && rng.below(ONE_IN.missing) === 0) return [];
         return signed(reading(step, member, register.importWh, register.exportWh), meters[member]!);
       }),
   };

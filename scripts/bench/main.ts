@@ -12,6 +12,7 @@ import { benchClearing } from './clearing.ts';
 import { measureTravel } from './community.ts';
 import { benchFiveYears } from './five-years.ts';
 import { benchHashRate } from './hashing.ts';
+import { benchHistory } from './history.ts';
 import { type Benchmark, cpuTimeMs, round } from './interface.ts';
 import { benchGateway, benchLatency } from './metering.ts';
 import { benchDemo, benchProcessStart } from './process.ts';
@@ -105,6 +106,7 @@ export async function main(paths: Record<'wattmesh' | 'node' | 'gateway' | 'dist
   if (wanted('propagation-12', 'inclusion-12'))
     report(...(await withTestnet(options.wattmesh, measureTravel)));
   report(...(await benchRpc(options, wanted)));
+  report(...(await benchHistory(options, wanted)));
   if (wanted('transactions')) report(await benchThroughput(options.node, options.minutes));
   report(...benchSimulation(options.wattmesh, wanted));
   if (options.only.startsWith('ageing')) report(...(await benchAgeing(options)));
