@@ -1,6 +1,7 @@
 /** Exports a node's main chain for verifiers in other languages: the genesis, then each block with its receipts. */
 
 import { resolve } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { encode } from '../../../chain/protocol/codec.ts';
 import { genesisToJson } from '../../../chain/protocol/genesis-file.ts';
 import { Receipts } from '../../../chain/protocol/receipts.ts';
@@ -24,6 +25,9 @@ export interface ChainExport {
 
 /** Format of the file, in its first line. */
 export const CHAIN_FILE = { format: 'wattmesh-chain', version: 1 } as const;
+
+/** Blocks written before yielding to the event loop, which notices an interruption. */
+const BLOCKS_PER_TURN = 256;
 
 /** Receipts as hex; null if missing or corrupt, since executing the block recreates them. */
 async function receiptsHex(store: ChainStore, id: Uint8Array): Promise<string | null> {
@@ -63,6 +67,7 @@ export async function exportChain(
     try {
       output.write(`${JSON.stringify(first)}\n`);
       for (let at = 1; at <= height; at++) {
+        if (at % BLOCKS_PER_TURN === 0) await setImmediate();
         const { id } = chain.mainChainAt(at)!;
         const block = await store.block(at, id);
         if (block === null) throw missing(at);

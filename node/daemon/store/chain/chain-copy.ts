@@ -32,7 +32,9 @@ export async function withChainCopy<T>(
     await cp(folder.chain, join(copy, 'chain'), { recursive: true, dereference: true });
     const raw = await openLevelStore(join(copy, 'chain'), { log: NO_LOG });
     try {
-      const chain = await readChain(raw, {
+      // A command can block, and waking a thread of the database costs more than most reads.
+      const blocking = { ...raw, get: async (key: Uint8Array) => raw.getSync(key) };
+      const chain = await readChain(blocking, {
         rules: { genesis, genesisRoot: genesisRoot(genesis), verifier: loadVerifier().verifier },
         beginning: genesisAnchorOf(document),
         miner: null,
