@@ -1,6 +1,7 @@
 /** The thread that owns a test's network. Its clocks and timers are its own, so the test may mock or block the others. */
 import { parentPort } from 'node:worker_threads';
 import type { Subscription } from '../../node/library/client.ts';
+import { installHasher } from '../../node/platform/crypto/hasher.ts';
 import type { TestnetOptions } from './interface.ts';
 import { type LaunchedKit, launchKit } from './launch.ts';
 import { describeFailure, type Launched, type NetMethod, type Reply, type Request } from './messages.ts';
@@ -15,6 +16,7 @@ const send = (reply: Reply): void => port.postMessage(JSON.stringify(reply));
 /** The kit checks what a JavaScript caller passes, so the arguments stay untyped here. */
 const OPERATIONS = {
   async launch(options: TestnetOptions): Promise<Launched> {
+    await installHasher();
     kit = await launchKit(options, interruption.signal);
     return { dir: kit.net.dir, nodes: kit.nodes };
   },
