@@ -74,7 +74,7 @@ const SERVING: readonly Entry[] = [
   {
     name: 'orphan-headers-punished',
     file: 'node/chain/core/blocks.ts',
-    find: "if (result.outcome === 'orphan' && !asked.includes(toHex(signed.header.body.parent))) {",
+    find: "if (result.outcome === 'orphan' && !asked.includes(signed.header.body.parent.toHex())) {",
     replace: "if (result.outcome === 'orphan' || result.outcome === 'known') {",
     why: 'an honest peer is punished for headers that are known already',
   },

@@ -13,7 +13,7 @@ const MAX_OTHERS = 1024;
 
 export async function startReporter(node: LiveNode): Promise<Reporter> {
   const { core, store } = node.chain;
-  const { folder, log, stack } = node.assembly;
+  const { folder, log, teardown } = node.assembly;
 
   let others = 0;
   const reporter = await openReporter(
@@ -34,6 +34,6 @@ export async function startReporter(node: LiveNode): Promise<Reporter> {
 
   for (const branch of reporter.branches) node.testnet?.onAbandoned(branch);
 
-  stack.push({ name: 'abandoned branches', stop: reporter.stop });
+  teardown.add('abandoned branches', reporter.stop);
   return reporter;
 }

@@ -73,7 +73,7 @@ function watchDisk({ assembly, chain, outbox }: LiveNode, { metering }: Served):
     outbox: outbox.progress,
     readings: () => metering?.store.progress(),
   });
-  assembly.stack.push({ name: 'disk watch', stop: watch.stop });
+  assembly.teardown.add('disk watch', watch.stop);
   return watch.list;
 }
 

@@ -48,7 +48,7 @@ async function startMiner(dataDir = createFolder()) {
   const links = { peers: () => [], meshPeers: () => [], subscribe: ignore, publish: async () => {} };
   vi.mocked(createNetwork).mockResolvedValue({ ...links, start: ignore, stop: ignore });
   vi.mocked(createMiner).mockReturnValue({ ...miner, start: ignore, stop: ignore });
-  vi.mocked(serveRpc).mockResolvedValue({ url: '', onTip: ignore, stop: ignore });
+  vi.mocked(serveRpc).mockResolvedValue({ url: '', onTip: ignore, onCoreEvent: ignore, stop: ignore });
 
   const printed = [];
   const { stop } = await startNode({ dataDir, narrate: (line) => printed.push(line) });

@@ -10,7 +10,7 @@ const FIRST_BLOCKS = 8;
 
 /** Returns the handler for new tips; null if there are no turns to take. */
 export function takeTurns({ assembly, chain: { core }, testnet, runtime }: LiveNode): (() => void) | null {
-  const { config, stack } = assembly;
+  const { config, teardown } = assembly;
   const { timeMs, params, miners } = core.chain.rules.genesis;
   // After this time everybody mines, so that an absent miner does not hold up the chain.
   const leftMs = timeMs + (FIRST_BLOCKS * params.spacingMs) / 2 - chainClock.wallMs();
@@ -33,7 +33,7 @@ export function takeTurns({ assembly, chain: { core }, testnet, runtime }: LiveN
     isOver = true;
     switchMining(true);
   });
-  stack.push({ name: 'first blocks', stop: cancel });
+  teardown.add('first blocks', cancel);
 
   update();
   // The runtime is still performing the effects of the new tip.

@@ -25,11 +25,10 @@ export function loadHandover({ folder, log }: Assembly): MemberHandover | undefi
 }
 
 export function stopMember(node: LiveNode): void {
-  const { folder, config, log, options, ending } = node.assembly;
+  const { folder, config, log, lifecycle } = node.assembly;
   node.member.stop();
 
-  const isClean = ending.isRequested && !ending.hasFailed && !options.killed?.aborted;
-  if (!isClean || config.household === null) return;
+  if (!lifecycle.isStoppingCleanly() || config.household === null) return;
 
   try {
     writeHandover(folder.handover, node.member.services.handOver(), readClock(wallMs(node)));

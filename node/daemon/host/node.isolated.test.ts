@@ -63,7 +63,7 @@ async function startHome(settings = {}, dir = scratchFile().dir) {
   const miner = { start: () => Promise.reject(BUG), stop: ignore, mine: ignore, cancel: ignore };
   vi.mocked(createNetwork).mockResolvedValue(network);
   vi.mocked(createMiner).mockReturnValue(miner);
-  vi.mocked(serveRpc).mockResolvedValue({ url: '', onTip: ignore, stop: ignore });
+  vi.mocked(serveRpc).mockResolvedValue({ url: '', onTip: ignore, onCoreEvent: ignore, stop: ignore });
   vi.mocked(startVersionGuard).mockReturnValue({ onTip: ignore, stop: ignore });
 
   const fatal = Promise.withResolvers();

@@ -15,7 +15,7 @@ const LOSS = {
 
 /** Returns the chain with a core that has the outbox. Throws the store's errors. */
 export async function openOutbox(
-  { folder, log, stack }: Assembly,
+  { folder, log, teardown }: Assembly,
   chain: OpenChain,
 ): Promise<{ chain: OpenChain; outbox: OutboxStore }> {
   // Owner-only: it may hold a reveal that has not been sent.
@@ -24,7 +24,7 @@ export async function openOutbox(
   let openings = 0;
   const open = () => openLevelStore(folder.outbox, { log, loss: LOSS, isReopened: openings++ > 0 });
   const outbox = await openOutboxStore(open, chain.core.chain.rules.genesisRoot);
-  stack.push({ name: 'outbox', stop: outbox.close });
+  teardown.add('outbox', outbox.close);
 
   if (outbox.lostRecords > 0) {
     const remedy = 'check recent transactions with "wattmesh chain tx", and submit missing ones again';

@@ -14,11 +14,12 @@ it.each([
   vi.spyOn(files, 'loadPolicyFile').mockReturnValue({ close: () => 'stopped' });
   vi.spyOn(follower, 'followChain').mockReturnValue(() => new Promise(() => {}));
 
-  const stack = [];
+  const teardown = { add: vi.fn() };
   const config = { policyFile: 'docs/examples/policy-peak-levy.mjs', feeds: {} };
   const access = { core: { chain: { rules: { genesis: createTestGenesis() } } } };
-  const onTip = startPolicy({ config, folder: { root: '.' }, options: { killed }, stack }, access);
+  const onTip = startPolicy({ config, folder: { root: '.' }, options: { killed }, teardown }, access);
   onTip();
 
-  expect(await Promise.race([stack[0].stop(), setImmediate('waiting')])).toBe(outcome);
+  const [, stop] = teardown.add.mock.lastCall;
+  expect(await Promise.race([stop(), setImmediate('waiting')])).toBe(outcome);
 });

@@ -63,7 +63,7 @@ export function startPolicy(
   access: NodeAccess,
   testnet: TestnetObserver | null = null,
 ): (() => void) | null {
-  const { config, folder, log, stack, options } = assembly;
+  const { config, folder, log, teardown, options } = assembly;
   const { policyFile } = config;
   if (policyFile === undefined && access.regulator === undefined) return null;
 
@@ -77,7 +77,7 @@ export function startPolicy(
     // The runtime of a killed node has already stopped, and would never answer a submission.
     return options.killed?.aborted ? file?.close() : running.then(file?.close);
   };
-  stack.push({ name: 'policy', stop });
+  teardown.add('policy', stop);
 
   const follow = file === null ? followObjective(access) : followFile(assembly, access, file, testnet);
   return () => {

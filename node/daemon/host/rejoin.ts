@@ -32,7 +32,7 @@ const findGap = ({ node }: Rejoin) => node.chain.core.sync.status().gap;
 
 /** Returns a function that says what becomes of the checkpoint; null if none is set. */
 export function startRejoin(node: LiveNode, network: Network): () => string | null {
-  const { config, log, stack } = node.assembly;
+  const { config, log, teardown } = node.assembly;
   const { checkpoint } = config.chain;
   if (checkpoint === undefined || config.review) return () => null;
 
@@ -45,12 +45,9 @@ export function startRejoin(node: LiveNode, network: Network): () => string | nu
     log.error(markBug(err), 'the checkpoint cannot be stored');
     rejoin.note = `its checkpoint cannot be stored (${String(err).slice(0, 300)}): correct that, and restart it`;
   });
-  stack.push({
-    name: 'rejoin',
-    stop() {
-      stopping.abort();
-      return done;
-    },
+  teardown.add('rejoin', () => {
+    stopping.abort();
+    return done;
   });
 
   return () => explainTooOld(rejoin) ?? rejoin.note;
@@ -75,7 +72,7 @@ function explainTooOld(rejoin: Rejoin): string | null {
  */
 async function watch(rejoin: Rejoin): Promise<void> {
   const { node, signal } = rejoin;
-  const { config, folder, log, restart } = node.assembly;
+  const { config, folder, log, lifecycle } = node.assembly;
   const isDue = (): boolean => findGap(rejoin) !== null && explainTooOld(rejoin) === null;
 
   for (let waitMs = FIRST_WAIT_MS; ;) {
@@ -87,7 +84,7 @@ async function watch(rejoin: Rejoin): Promise<void> {
     const dir = isLight(config) ? folder.headers : folder.chain;
     const fill = async (store: Store) => (await download(rejoin, store)) && isDue();
     try {
-      if (await prepareReplacement(dir, log, fill)) return restart('checkpoint');
+      if (await prepareReplacement(dir, log, fill)) return lifecycle.restart('checkpoint');
     } catch (err) {
       if (!isLackOfSpace(err)) throw err;
       log.warn({ err }, 'the checkpoint cannot be stored yet');

@@ -8,7 +8,7 @@ import { openRotatingFile } from '../../platform/log/rotating-file.ts';
 import { chainClock, sleepOnChain } from '../../platform/time/clock.ts';
 import { pacedSteps } from '../../platform/time/launcher-link.ts';
 import { type Ending, listSlots, readOccupant, removeSlot } from '../testnet-support/slots.ts';
-import type { NodeControl, StartOptions } from './assembly.ts';
+import type { NodeControl, StartOptions } from './start-options.ts';
 import { startWatchedNode } from './watched-node.ts';
 
 const POLL_MS = 25;

@@ -25,7 +25,7 @@ function startSync({ height = 0, targetHeight, isLight = true, start = 'genesis'
 
   const printed = [];
   const options = { onWaiting: (message) => printed.push(message) };
-  access.syncProgress = watchSync({ log: { info() {} }, options, stack: [] }, access);
+  access.syncProgress = watchSync({ log: { info() {} }, options, teardown: { add() {} } }, access);
 
   function run(seconds, blocksPerSecond) {
     for (let passed = 0; passed < seconds; passed += 2.5) {

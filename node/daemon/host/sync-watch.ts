@@ -32,7 +32,10 @@ function createAnnouncer(say: (message: string) => void): (report: SyncReport) =
 }
 
 /** Returns a function that gives the latest progress; null unless the node is catching up. */
-export function watchSync({ log, options, stack }: Assembly, access: NodeAccess): () => SyncProgress | null {
+export function watchSync(
+  { log, options, teardown }: Assembly,
+  access: NodeAccess,
+): () => SyncProgress | null {
   const { spacingMs } = genesisOf(access).params;
   let startHeight = readSyncedHeight(access);
   let meter: ProgressMeter | null = null;
@@ -69,6 +72,6 @@ export function watchSync({ log, options, stack }: Assembly, access: NodeAccess)
     }
   }, SAMPLE_MS).unref();
 
-  stack.push({ name: 'sync watch', stop: () => clearInterval(timer) });
+  teardown.add('sync watch', () => clearInterval(timer));
   return () => progress;
 }

@@ -39,6 +39,7 @@ import {
 } from '../testnet-support/journal.ts';
 import { withStatedPrices } from '../testnet-support/stated-prices.ts';
 import { clearStopMark, wasCorrupted } from '../testnet-support/stop-marks.ts';
+import type { Teardown } from './teardown.ts';
 
 /** Readers count a line of over 2 MiB as damage. Other nodes' journals link the blocks below these. */
 const MAX_ANCESTORS = 10_000;
@@ -47,13 +48,17 @@ interface Host {
   folder: DataFolder;
   config: NodeConfig;
   log: Logger;
-  stack: { name: string; stop: () => unknown }[];
+  teardown: Teardown;
 }
 
 export type TestnetObserver = NonNullable<ReturnType<typeof observeTestnet>>;
 
 /** Null outside a testnet, because the journal holds a home's private data. */
-export function observeTestnet({ folder, config, log, stack }: Host, core: Core, metering: Metering | null) {
+export function observeTestnet(
+  { folder, config, log, teardown }: Host,
+  core: Core,
+  metering: Metering | null,
+) {
   const { genesis } = core.chain.rules;
   if (!isTestnetNode(folder.root, config, genesis)) return null;
 
@@ -69,8 +74,7 @@ export function observeTestnet({ folder, config, log, stack }: Host, core: Core,
   });
   const noteFates = watchFates(journal, core.chain);
   const gossip = isLight ? null : watchGossip(journal, core);
-  for (const part of [disturbances, history, gossip])
-    if (part) stack.push({ name: 'journal', stop: part.stop });
+  for (const part of [disturbances, history, gossip]) if (part) teardown.add('journal', part.stop);
 
   /** Blocks from before this start arrive by synchronisation, which says nothing about propagation. */
   const hasOldTip = (): boolean => core.chain.tip().timestampMs < journal.startedMs;

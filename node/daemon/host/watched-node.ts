@@ -5,8 +5,8 @@ import { clearMark, setMark } from '../../inputs/config/folder-marks.ts';
 import { watchFolder } from '../../platform/files/folder-watch.ts';
 import { lockedError } from '../../platform/storage/store-errors.ts';
 import type { WattmeshError } from '../../platform/util/errors.ts';
-import type { NodeControl, StartOptions } from './assembly.ts';
 import { startNode } from './node.ts';
+import type { NodeControl, StartOptions } from './start-options.ts';
 
 const STOP_POLL_MS = 100;
 
