@@ -1,6 +1,9 @@
 /** The records of what happened. Damage may cost events, but never a start or a command. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { blockId, encode } from '../../../node/chain/protocol/codec.ts';
+import { Block, SignedHeader } from '../../../node/chain/protocol/types.ts';
+import { openRefusedBlocks } from '../../../node/daemon/store/chain/refused-blocks.ts';
 import { openReorgLog } from '../../../node/daemon/store/chain/reorg-record.ts';
 import { createManifest } from '../../../node/inputs/community/manifest.ts';
 import { readHistory } from '../../../testnet/launcher/history/history.ts';
@@ -91,6 +94,36 @@ function openReorgs(): OpenTarget {
   };
 }
 
+function openRefused(): OpenTarget {
+  const signedHeader = SignedHeader.defaultValue();
+  const { path, folder: dir, remove } = fileIn(`${blockId(signedHeader.header).toHex()}.json`);
+  const record = {
+    block: encode(Block, { signedHeader, transactions: [] }).toHex(),
+    work: '7',
+    marketClockMs: 5,
+    violation: { code: 'BLOCK_STATE_ROOT', message: 'differs' },
+    refusedAtMs: 5,
+    source: 'peer',
+    isResolved: false,
+  };
+
+  return {
+    seeds: bytesOfTexts([formatLines([record])]),
+    words: WORDS,
+    run(input) {
+      writeFileSync(path, input);
+      const warnings: object[] = [];
+      const log = { warn: (fields: object) => void warnings.push(fields) };
+
+      const { length } = openRefusedBlocks({ path: dir, log }).list();
+      invariant(length + warnings.length === 1, 'the file is neither read nor reported');
+      invariant(!warnings.some((fields) => 'err' in fields), 'reading the file threw');
+      return length === 1 ? 'read' : 'damaged';
+    },
+    close: remove,
+  };
+}
+
 const SIZES = { maxBytes: 8192, briefRuns: 200 };
 
 export const historyFileTargets: readonly Target[] = [
@@ -107,5 +140,12 @@ export const historyFileTargets: readonly Target[] = [
     ...SIZES,
     mustReach: ['read', 'damaged'],
     open: openReorgs,
+  },
+  {
+    name: 'file-refused',
+    about: 'a file in refused/: read whole, or skipped with a warning',
+    ...SIZES,
+    mustReach: ['read', 'damaged'],
+    open: openRefused,
   },
 ];

@@ -640,6 +640,27 @@ it.each([
   expect(net.tell()).toContain('12:01:19 n03 7bbed704 was dropped: too late');
 });
 
+it('tells a refused block once for each node, and an ignored branch as no loss', () => {
+  const net = createFolder();
+  const block = { height: 59, hash: hashOf('b', 59), miner: 'p-0002' };
+  const invalid = { event: 'invalid', block, rule: 'BLOCK_STATE_ROOT' };
+  net.tip(ALL, 1, 'a', 58);
+  net.tip(['n03'], 2, 'b', 60);
+  for (const seconds of [3, 4]) net.note(MAJORITY, seconds, { ...invalid, source: 'peer' });
+  net.start(['n03'], 5, locate('a', 58, 0));
+  net.note(['n03'], 5, { ...invalid, source: 'store' });
+  net.tip(ALL, 6, 'a', 60);
+
+  const what = 'block 59 (000b000059), mined by n03: it breaks the rule BLOCK_STATE_ROOT';
+  const refusals = [
+    `12:00:03 n01,n02,n04 refused ${what}`,
+    `12:00:05 n03 ignored the stored branch from ${what}`,
+  ];
+  expect(net.tell().filter((line) => !line.includes(' started'))).toEqual(refusals);
+  expect(net.tell({ id: '000b000059' })).toEqual([expect.stringContaining('n03 took block 59'), ...refusals]);
+  expect(net.read().events).toContainEqual(expect.objectContaining({ type: 'refusal', rule: invalid.rule }));
+});
+
 it('names runs of nodes by their ends', () => {
   expect(formatNames(['n100', 'x01', 'n98', 'n02', 'n99', 'n01'])).toBe('n01,n02,n98-n100,x01');
 });

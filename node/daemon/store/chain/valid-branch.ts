@@ -59,7 +59,7 @@ function explainFinalBlock(
   dataDir: string | undefined,
 ): WattmeshError {
   const folder = dataDir === undefined ? '' : ` --data-dir ${shellWord(dataDir)}`;
-  const resync = `start the node with the build that wrote this folder; or, if the other nodes accept this build's rules, set the stored chain aside and start it again: wattmesh data resync${folder}`;
+  const resync = `start the node with the build that wrote this folder; or, if the other nodes accept this build's rules, download the chain again at the next start: wattmesh data resync${folder}`;
 
   return new WattmeshError({
     code: 'STORED_FINAL_BLOCK_INVALID',

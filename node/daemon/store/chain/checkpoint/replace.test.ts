@@ -6,7 +6,7 @@ import { encodeCommit } from '../../../../platform/storage/commit.ts';
 import { authoredKey, headerKey, keptStepKey, tipKey } from '../../../../platform/storage/layout.ts';
 import { openLevelStore } from '../../../../platform/storage/level-store.ts';
 import { createMemoryStore } from '../../../../platform/storage/testing/memory-store.ts';
-import { contradicts, finishReplacement, prepareReplacement } from './replace.ts';
+import { contradicts, emptyDatabase, finishReplacement, prepareReplacement } from './replace.ts';
 
 const log = { info() {}, warn() {} };
 const id = (byte) => new Uint8Array(32).fill(byte);
@@ -50,6 +50,15 @@ it('keeps the old database, and takes over a guard that was written after the do
   expect(readdirSync(root).sort()).toEqual(['chain', 'chain.until-15']);
   expect(await has(dir, ...keys)).toEqual([true, true, false]);
   expect(await has(`${dir}.until-15`, ...keys)).toEqual([true, false, true]);
+});
+
+it('empties a database for a resync, except for its guards, and keeps the old one', async () => {
+  await inStore(dir, (store) => put(store, authoredKey(id(1))));
+
+  expect(await emptyDatabase(dir, log)).toMatch(/chain\.until-15$/);
+  expect(readdirSync(root).sort()).toEqual(['chain', 'chain.until-15']);
+  expect(await has(dir, authoredKey(id(1)), tipKey())).toEqual([true, false]);
+  expect(await has(`${dir}.until-15`, authoredKey(id(1)), tipKey())).toEqual([true, true]);
 });
 
 it('leaves the folder as it was after an incomplete download', async () => {
