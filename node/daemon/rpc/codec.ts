@@ -26,11 +26,12 @@ export function jsonOf(value: unknown): JsonValue {
   if (value instanceof Uint8Array) return toHex(value);
   if (Array.isArray(value)) return value.map(jsonOf);
   if (typeof value === 'object') {
-    return Object.fromEntries(
-      Object.entries(value)
-        .filter(([, entry]) => entry !== undefined)
-        .map(([key, entry]) => [key, jsonOf(entry)]),
-    );
+    const fields: Record<string, JsonValue> = {};
+    for (const key of Object.keys(value)) {
+      const entry = (value as Record<string, unknown>)[key];
+      if (entry !== undefined) fields[key] = jsonOf(entry);
+    }
+    return fields;
   }
 
   throw new TypeError(`cannot serialise ${typeof value} as JSON`);

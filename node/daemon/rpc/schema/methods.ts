@@ -7,6 +7,7 @@ import { billingMethods } from './billing.ts';
 import { bookMethods } from './book.ts';
 import { chainMethods } from './chain.ts';
 import { communityMethods } from './community.ts';
+import { contentsMethods } from './contents.ts';
 import { decisionMethods } from './decisions.ts';
 import { devMethods } from './dev.ts';
 import { labMethods } from './lab.ts';
@@ -38,6 +39,7 @@ export const METHODS = {
   ...nodeMethods,
   ...netMethods,
   ...chainMethods,
+  ...contentsMethods,
   ...treeMethods,
   ...searchMethods,
   ...txMethods,

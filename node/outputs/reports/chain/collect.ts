@@ -11,7 +11,11 @@ import { addPolicyAmount } from '../../../home/analytics/kpi/policy.ts';
 import { recordSanctions, type Sanction } from '../../../home/analytics/kpi/sanctions.ts';
 
 type Block = Result<'chain_getBlock'>;
-type Receipts = NonNullable<Block['receipts']>;
+/** The part of a block that the collected data come from. */
+type Contents = Omit<Result<'chain_getContents'>['items'][number], 'transactions'> & {
+  transactions: readonly (string | Result<'chain_getContents'>['items'][number]['transactions'][number])[];
+};
+type Receipts = NonNullable<Contents['receipts']>;
 export type TradeReceipt = Receipts['trades'][number];
 export type Clearing = Receipts['clearings'][number];
 export type Settlement = Receipts['settlements'][number] & PolicyAmounts;
@@ -79,7 +83,7 @@ export interface ChainData {
 
 const PARALLEL_CALLS = 4;
 
-function ordersOf(block: Block): OrderSeen[] {
+function ordersOf(block: Contents): OrderSeen[] {
   return block.transactions.flatMap((transaction) => {
     if (typeof transaction === 'string') return [];
     const { kind, payload } = transaction;
@@ -97,18 +101,17 @@ function ordersOf(block: Block): OrderSeen[] {
 }
 
 /** Adds rewards and penalties to the row of the last step that they respond to, and returns the other postings. */
-function assignPostings(blocks: readonly Block[], settlements: readonly Settlement[]) {
+function assignPostings(blocks: readonly Contents[], settlements: readonly Settlement[]) {
+  const actions = blocks.flatMap((block) => block.receipts?.actions ?? []).filter(({ posting }) => posting);
+  if (actions.length === 0) return [];
+
   const rows = new Map(settlements.map((row) => [`${row.member} ${row.step}`, row]));
-  return blocks
-    .flatMap((block) => block.receipts?.actions ?? [])
-    .flatMap(({ kind, member, untilStep, posting }) => {
-      if (!posting) return [];
-      const row =
-        kind === 'reward' || kind === 'penalty' ? rows.get(`${member} ${untilStep - 1}`) : undefined;
-      if (!row?.sharing) return { member, ...posting };
-      addPolicyAmount(row, BigInt(posting.amountNanoEur));
-      return [];
-    });
+  return actions.flatMap(({ kind, member, untilStep, posting }) => {
+    const row = kind === 'reward' || kind === 'penalty' ? rows.get(`${member} ${untilStep - 1}`) : undefined;
+    if (!row?.sharing) return { member, ...posting! };
+    addPolicyAmount(row, BigInt(posting!.amountNanoEur));
+    return [];
+  });
 }
 
 /** The policies that took effect; `blocks` start at height 1. Of several for one step, the last decreed applies. */
@@ -181,7 +184,7 @@ export async function startData({ url, call }: ChainSource): Promise<ChainData> 
 }
 
 /** Appends the next blocks, skipping the data of steps below `fromStep`. Rewards may change rows of `data`. */
-export function withBlocks(data: ChainData, blocks: readonly Block[], fromStep = 0): ChainData {
+export function withBlocks(data: ChainData, blocks: readonly Contents[], fromStep = 0): ChainData {
   const receipts = blocks.flatMap((block) => block.receipts ?? []);
   const append = <T extends { step: number }>(old: T[], more: T[]) =>
     old.concat(more.filter(({ step }) => step >= fromStep));

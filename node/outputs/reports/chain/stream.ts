@@ -1,15 +1,9 @@
 /** A chain of any length as consecutive ranges of settled steps, read by RPC in bounded memory. */
 
 import type { RpcCall } from '../../../daemon/rpc/client-pool.ts';
+import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { lastsBeyond } from '../../../home/analytics/kpi/sanctions.ts';
-import {
-  type ChainData,
-  type ChainSource,
-  filterSteps,
-  readBlocks,
-  startData,
-  withBlocks,
-} from './collect.ts';
+import { type ChainData, type ChainSource, filterSteps, startData, withBlocks } from './collect.ts';
 
 /** A row waits `heldSteps` for its rewards and penalties. A later one is booked like any other posting. */
 const LIMITS = { pageBlocks: 256, heldSteps: 96 };
@@ -44,6 +38,17 @@ async function openingPostings(call: RpcCall, step: number): Promise<NonNullable
   }));
 }
 
+/** The contents of the blocks between two heights, inclusive. */
+async function readContents(call: RpcCall, first: number, to: number) {
+  const blocks: Result<'chain_getContents'>['items'] = [];
+  for (let from: number | null = first; from !== null;) {
+    const page: Result<'chain_getContents'> = await call('chain_getContents', { from, to });
+    blocks.push(...page.items);
+    from = page.nextFrom;
+  }
+  return blocks;
+}
+
 /** The data still needed after the rows up to a settlement are written. Its block may also settle the next step. */
 function after(data: ChainData, { step, height }: ChainData['settlements'][number]): ChainData {
   return {
@@ -66,7 +71,7 @@ export async function* streamChain(
   let hasOpening = fromStep === 0;
   for (let from = range.from; from <= range.to; from += pageBlocks) {
     const to = Math.min(range.to, from + pageBlocks - 1);
-    const blocks = await readBlocks(source.call, from, to);
+    const blocks = await readContents(source.call, from, to);
     data = withBlocks(data, blocks, fromStep);
     // Like every row, the first one counts the blocks since the previous settlement.
     const before = blocks.findLast(

@@ -35,14 +35,18 @@ interface TradeLabels {
   names: readonly string[];
 }
 
-/** The rows of one step, without the header. */
-export function formatStepTrades(step: number, trades: readonly Trade[], labels: TradeLabels): string {
+/** The rows of one step, without the header. `ids` are those of the trades, in hex. */
+export function formatStepTrades(
+  step: number,
+  trades: readonly Trade[],
+  labels: TradeLabels,
+  ids = computeRoots(Trade, trades).map((root) => root.toHex()),
+): string {
   const { calendar, chainName, names } = labels;
   const startUtc = new Date(calendar.startMs + step * calendar.stepMs).toISOString();
-  const ids = computeRoots(Trade, trades);
 
   const rows = trades.map((trade, i) => [
-    ids[i]!.toHex(),
+    ids[i],
     step,
     startUtc,
     labelTradeKind(chainName, TRADE_KINDS[trade.kind]!),
@@ -63,6 +67,13 @@ export function formatStepTrades(step: number, trades: readonly Trade[], labels:
 export function formatChainTrades(trades: readonly TradeReceipt[], labels: TradeLabels): string {
   return [...groupByStep(trades)]
     .sort(([a], [b]) => a - b)
-    .map(([step, receipts]) => formatStepTrades(step, receipts.map(decodeTrade), labels))
+    .map(([step, receipts]) =>
+      formatStepTrades(
+        step,
+        receipts.map(decodeTrade),
+        labels,
+        receipts.map(({ id }) => id),
+      ),
+    )
     .join('');
 }
