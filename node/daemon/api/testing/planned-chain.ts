@@ -72,6 +72,7 @@ export function plannedChain(steps: readonly PlannedStep[], given: TestCommunity
     config,
     submit,
     nowMs: core.clockMs,
+    refusedBlocks: () => [],
     dataDir: '/data/node-01',
   } as unknown as NodeAccess;
   return { ...callersOf(access), access, state: on.state };
