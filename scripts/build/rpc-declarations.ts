@@ -1,6 +1,8 @@
 /** Writes out the types of rpc-types.ts and option-types.ts in node/library/ from their schemas, with descriptions. */
 import * as z from 'zod';
+import { TRANSACTION_KINDS } from '../../node/chain/protocol/types.ts';
 import { METHODS } from '../../node/daemon/rpc/schema/methods.ts';
+import { buildPayloadSchema } from '../../node/daemon/rpc/schema/payloads.ts';
 import { TOPIC_DATA } from '../../node/daemon/rpc/schema/rpc.ts';
 import { listOptions } from '../../node/inputs/community/run-option-lists.ts';
 import { buildOptionSchema } from '../../node/inputs/community/run-option-schema.ts';
@@ -46,10 +48,16 @@ export function rpcDeclarations(): string {
   const events = Object.entries(TOPIC_DATA).map(
     ([topic, data]) => `${topic}: ${typeOf(z.toJSONSchema(data()))};`,
   );
+  const payloads = TRANSACTION_KINDS.map((kind) => {
+    const schema = z.toJSONSchema(buildPayloadSchema(kind));
+    return `${comment(schema.description)}${kind}: ${typeOf(schema)};`;
+  });
+
   return [
     'type Json = string | number | boolean | null | Json[] | { [key: string]: Json };',
     `/** Parameters and result of each JSON-RPC method. */\nexport interface RpcMethods ${block(methods)}`,
     `/** Event data of each subscription topic. */\nexport interface RpcEvents ${block(events)}`,
+    `/** The payload of each kind of transaction. */\nexport interface TransactionPayloads ${block(payloads)}`,
     '',
   ].join('\n');
 }

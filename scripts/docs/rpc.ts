@@ -71,7 +71,7 @@ function methodSection(method: OpenRpcMethod): string {
 
 const NOTATION = [
   '`Hash`: 64 lower-case hex digits (parameters also take upper case and a leading `0x`). `Hex`: bytes as lower-case hex. `HexNumber`: an unsigned number in hex without leading zeros. `NanoEur`: an integer amount as a decimal string. `Account`: `p-0003`, `aggregator`, `network-operator`, `fund`, `treasury`, `oracle-0`; parameters also take the bare number of a member.',
-  'Field names include their units: Wh, W, MicroEurPerKwh, NanoEur, Bps (10 000 = 1.00), CentiC, Ms. `asOf {height, hash}` identifies the tip at which the result was read.',
+  'Field names include their units: Wh, W, MicroEurPerKwh, NanoEur, Bps (10 000 = 1.00), CentiC, Ms. `asOf {height, hash}` identifies the tip at which the result was read. Each kind of transaction has its own [payload](rpc-payloads.md).',
 ];
 
 const COLUMNS =
@@ -102,6 +102,20 @@ function describeSubscriptions(methods: readonly OpenRpcMethod[]): string[] {
   ];
 }
 
+function payloadsPage(methods: readonly OpenRpcMethod[]): string {
+  const payloads = methods.flatMap((method) => method['x-payloads'] ?? []);
+
+  return page('JSON-RPC: transaction payloads', [
+    "A transaction's `payload` depends on its `kind`. It has the fields of the [protocol](../protocol.md), so members are numbers in it, bytes are hex, and money is a decimal string. The transaction's `parties` has the ids of the members that signed.",
+    'The [overview](rpc.md) explains the notation. `rpc.discover` has these schemas in `x-payloads` of `tx_get`, and the [library](../guides/library.md#read-transactions) exports them as types.',
+    ...payloads.flatMap(({ name, schema }) => [
+      `## ${name}`,
+      `${schema.description}.`,
+      fenced('text', typeName(schema as Schema)),
+    ]),
+  ]);
+}
+
 /** The overview and the namespaces' pages, by path. */
 export function rpcPages(): [string, string][] {
   const methods = describeAllMethods();
@@ -113,7 +127,11 @@ export function rpcPages(): [string, string][] {
     ]),
   ]);
 
-  return [['docs/reference/rpc.md', overviewPage()], ...namespaces];
+  return [
+    ['docs/reference/rpc.md', overviewPage()],
+    ['docs/reference/rpc-payloads.md', payloadsPage(methods)],
+    ...namespaces,
+  ];
 }
 
 function overviewPage(): string {

@@ -97,8 +97,16 @@ it('types the plug-ins of the guide and rejects wrong calls, without any other p
   const plugins = [...guide.matchAll(/```ts\n(.*?)```/gs)].map((match, i) => [`plugin-${i}.ts`, match[1]!]);
   expect(plugins).toHaveLength(2);
   const wrong = `
-    import { type ClearingRule, createClient, type NegotiationStrategy } from 'wattmesh';
+    import { type ClearingRule, createClient, isTransactionKind, type NegotiationStrategy } from 'wattmesh';
     const { call } = createClient('');
+    call('tx_get', { id: '' }).then((transaction) => {
+      // @ts-expect-error
+      transaction.payload.buyer satisfies number;
+      // @ts-expect-error
+      isTransactionKind(transaction, 'gift');
+      if (isTransactionKind(transaction, 'contract')) transaction.payload.buyer satisfies number;
+      if (isTransactionKind(transaction, 'post')) transaction.payload.entries[0]!.amountNanoEur satisfies string;
+    });
     // @ts-expect-error
     call('chain_unknown');
     // @ts-expect-error
@@ -118,8 +126,8 @@ it('declares the same RPC types as the server', async () => {
   const same = `
     import type * as Packed from 'wattmesh';
     import type * as Source from ${JSON.stringify(join(ROOT, 'node/library/rpc-types.ts'))};
-    declare const packed: Packed.RpcMethods & Packed.RpcEvents;
-    declare const source: Source.RpcMethods & Source.RpcEvents;
+    declare const packed: Packed.RpcMethods & Packed.RpcEvents & Packed.TransactionPayloads;
+    declare const source: Source.RpcMethods & Source.RpcEvents & Source.TransactionPayloads;
     packed satisfies typeof source;
     source satisfies typeof packed;`;
   const options = {
@@ -140,7 +148,9 @@ it('simulates with the bundled worker and solver', async () => {
 
 it('exports its values, also to require(), and of its files only package.json', async () => {
   const exported = await node(['--input-type=commonjs', '-p', "Object.keys(require('wattmesh')).join()"]);
-  expect(exported).toBe('WattmeshError,createClient,plan,simulate,simulateNetwork,verifyProof\n');
+  expect(exported).toBe(
+    'WattmeshError,createClient,isTransactionKind,plan,simulate,simulateNetwork,verifyProof\n',
+  );
   const { resolve } = createRequire(join(project, 'package.json'));
   expect(readFileSync(resolve('wattmesh/package.json'), 'utf8')).toBe(shipped('package.json'));
   expect(() => resolve('wattmesh/dist/node.mjs')).toThrow('is not defined by "exports"');

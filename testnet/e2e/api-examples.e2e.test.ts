@@ -14,6 +14,8 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { serve } from '../../node/cli/testing/served-chain.ts';
+import { createNode } from '../../node/daemon/api/testing/small-market.ts';
 import { meterCsv, writeCommunity } from '../../node/inputs/community/file/testing/files.ts';
 import { GENESIS, readRecorded, unpackFixture } from '../compatibility/testing/fixture.ts';
 import { startTestnet } from '../kit/index.ts';
@@ -23,6 +25,7 @@ const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const SOURCES = {
   WattmeshError: 'node/platform/util/errors.ts',
   createClient: 'node/library/client.ts',
+  isTransactionKind: 'node/library/transactions.ts',
   plan: 'node/library/plan.ts',
   simulate: 'node/library/simulate.ts',
   simulateNetwork: 'node/library/simulate-network.ts',
@@ -139,6 +142,15 @@ it('runs startTestnet', async () => {
 
 it('runs withTestnet', async () => {
   expect(await runNode([saveExample('withTestnet')])).toBe('passed\n');
+});
+
+it('runs isTransactionKind', async () => {
+  const server = await serve(createNode());
+  onTestFinished(server.close);
+
+  expect(await runNode([saveExample('isTransactionKind'), server.url, 'p-0001'])).toBe(
+    'p-0000 sells 1000 Wh to p-0001\n',
+  );
 });
 
 it('runs Scenario and createClient', async () => {

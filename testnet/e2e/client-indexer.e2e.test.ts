@@ -13,16 +13,23 @@ const PATIENCE = { timeout: 60_000, interval: 1000 };
 const hasPython = spawnSync('python3', ['--version']).status === 0;
 
 const READ_ROWS = `import json, sqlite3, sys
-print(json.dumps(sqlite3.connect(sys.argv[1]).execute("SELECT * FROM trades ORDER BY id").fetchall()))`;
+print(json.dumps(sqlite3.connect(sys.argv[1], autocommit=True).execute(sys.argv[2]).fetchall()))`;
 
-const readRows = (path) => JSON.parse(execFileSync('python3', ['-c', READ_ROWS, path], { stdio: 'pipe' }));
+const query = (path, sql) =>
+  JSON.parse(execFileSync('python3', ['-c', READ_ROWS, path, sql], { stdio: 'pipe' }));
+const readRows = (path) => query(path, 'SELECT * FROM trades ORDER BY id');
 
 function startIndexer({ url }, path) {
   const child = spawn('python3', [INDEXER, new URL(url).host, path], {
-    stdio: ['ignore', 'ignore', 'inherit'],
+    stdio: ['ignore', 'pipe', 'inherit'],
   });
   onTestFinished(() => void child.kill());
-  return child;
+
+  let printed = '';
+  child.stdout.on('data', (text) => {
+    printed += text;
+  });
+  return { child, readPrinted: () => printed };
 }
 
 async function listTrades({ call }) {
@@ -39,7 +46,7 @@ it('is the program that the tutorial shows', () => {
 });
 
 it.skipIf(!hasPython)(
-  "ends with exactly the chain's trades, also if it was down during the reorganisation (needs python3)",
+  "ends with exactly the chain's trades and balances, also if it was down during the reorganisation (needs python3)",
   async () => {
     const members = ['A', 'B', 'C'].map((name) => ({ name }));
     const community = {
@@ -58,8 +65,8 @@ it.skipIf(!hasPython)(
     const [winner, loser] = [net.node('A'), net.node('C')];
     const { dir } = scratchFile();
     const [steady, restarted] = [join(dir, 'steady.db'), join(dir, 'restarted.db')];
-    startIndexer(loser, steady);
-    const interrupted = startIndexer(loser, restarted);
+    const running = startIndexer(loser, steady);
+    const interrupted = startIndexer(loser, restarted).child;
 
     await net.partition([['A', 'B'], ['C']]);
     const before = await listTrades(loser);
@@ -82,11 +89,27 @@ it.skipIf(!hasPython)(
 
     await net.heal();
     await net.advance({ steps: 1 });
-    startIndexer(loser, restarted);
+    const resumed = startIndexer(loser, restarted);
 
     const kept = await listTrades(winner);
     expect(kept).not.toEqual(expect.arrayContaining(doomed));
     for (const path of [steady, restarted]) await expect.poll(() => readRows(path), PATIENCE).toEqual(kept);
+
+    const { height } = await loser.call('chain_getInfo');
+    for (const { readPrinted } of [running, resumed])
+      await expect.poll(readPrinted, PATIENCE).toContain(`block ${height}: 7 balances match the node`);
+
+    const { items } = await winner.call('prosumer_list');
+    expect(query(steady, "SELECT * FROM balances WHERE account LIKE 'p-%' ORDER BY account")).toEqual(
+      items.map(({ id, balanceNanoEur }) => [id, Number(balanceNanoEur)]),
+    );
+
+    // Its own check notices a single nanoEUR.
+    resumed.child.kill();
+    await once(resumed.child, 'exit');
+    const damage = "UPDATE balances SET nano_eur = nano_eur + 1 WHERE account = 'fund'";
+    query(restarted, damage);
+    expect(await once(startIndexer(loser, restarted).child, 'exit')).toEqual([1, null]);
   },
   600_000,
 );

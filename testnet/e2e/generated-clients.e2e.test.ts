@@ -3,7 +3,9 @@ import { execFile, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { serve } from '../../node/cli/testing/served-chain.ts';
+import { BODIES, createNode, identify } from '../../node/daemon/api/testing/small-market.ts';
 import { removeNetworkFolder } from '../testing/network-folder.ts';
 import { type OpenNode, startOpenNode } from '../testing/open-node.ts';
 
@@ -28,18 +30,25 @@ console.log(info.genesisHash, block.hash, (await node.prosumer_get(member.id)).i
 const GO_PROGRAM = `
 package main
 import ("encoding/json"; "fmt"; "net/http"; "os"; "strings")
-func call(method string, result any) {
-  body := \`{"jsonrpc":"2.0","id":1,"params":null,"method":"\` + method + \`"}\`
-  reply, err := http.Post(os.Args[1], "application/json-rpc", strings.NewReader(body))
+func call(url string, method string, params string, result any) {
+  body := \`{"jsonrpc":"2.0","id":1,"params":\` + params + \`,"method":"\` + method + \`"}\`
+  reply, err := http.Post(url, "application/json-rpc", strings.NewReader(body))
   if err != nil { panic(err) }
   if err := json.NewDecoder(reply.Body).Decode(&struct{ Result any }{result}); err != nil { panic(err) }
 }
 func main() {
   var info ChainGetInfoResult
   var members ProsumerListResult
-  call("chain_getInfo", &info)
-  call("prosumer_list", &members)
+  call(os.Args[1], "chain_getInfo", "null", &info)
+  call(os.Args[1], "prosumer_list", "null", &members)
   fmt.Println(*info.GenesisHash, *(*members.Items)[0].Id)
+
+  var trade TxGetResult
+  var block ChainGetBlockResult
+  call(os.Args[2], "tx_get", \`["\` + os.Args[3] + \`"]\`, &trade)
+  call(os.Args[2], "chain_getBlock", \`{"height":15,"balanceChanges":true}\`, &block)
+  change := (*block.BalanceChanges.ChainGetBlockResultBalanceChanges)[1]
+  fmt.Println(*trade.Id, *trade.Kind, (*trade.Parties)[1], (*trade.Payload)["energyWh"], *change.AmountNanoEur)
 }`;
 
 it('pins the versions that the guide installs', () => {
@@ -94,6 +103,13 @@ describe.skipIf(!CAN_RUN)('generated code (skipped without Go, or outside ".ci/r
     writeFileSync(at('read.go'), GO_PROGRAM);
     const { genesisHash } = await node.call('node_info');
 
-    expect(await run(`go run read.go types.go ${node.url}`)).toBe(`${genesisHash} p-0000\n`);
+    // That node's chain has no trade yet.
+    const traded = await serve(createNode());
+    onTestFinished(traded.close);
+    const id = identify(BODIES.contract);
+
+    expect(await run(`go run read.go types.go ${node.url} ${traded.url} ${id}`)).toBe(
+      `${genesisHash} p-0000\n${id} contract p-0001 1000 -150000000\n`,
+    );
   });
 });

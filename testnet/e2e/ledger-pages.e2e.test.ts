@@ -93,6 +93,46 @@ describe.skipIf(executable === null)('the Ledger in a browser', { timeout: 300_0
 
   afterAll(() => browser?.close(), 600_000);
 
+  it("names the step of a block's trades, and shows what it did to each balance", async () => {
+    const findTrade = async () =>
+      (await callNode()('market_listTrades', { kind: 'GRID_BUY', limit: 1 })).items[0];
+    await advanceUntil('a step is settled', findTrade);
+    const { id, step, blockHash: hash } = await findTrade();
+    const { balanceChanges } = await callNode()('chain_getBlock', { hash, balanceChanges: true });
+    await open(`ledger?block=${hash}&page-trades=all&page-balance-changes=all`);
+
+    const trade = page.getByRole('row').filter({ has: page.getByTitle(id) });
+    expect(await trade.locator('[data-label="Step"]').innerText()).toBe(String(step));
+    await page.getByText(`Step ${step} was settled`).waitFor();
+
+    const changes = page.getByRole('region', { name: 'Balance changes' }).locator('tbody td:last-child');
+    await poll(() => changes.count()).toBe(balanceChanges.length);
+    for (const [i, shown] of (await changes.allInnerTexts()).entries())
+      expect(Math.abs(Number(shown) - Number(balanceChanges[i].amountNanoEur) / 1e9)).toBeLessThan(0.0001);
+    await expectAccessible();
+  });
+
+  it("leads from the Member page to the member's transactions, by kind and page", async () => {
+    const list = (params) => callNode()('prosumer_listTransactions', { id: 'p-0001', limit: 25, ...params });
+    await advanceUntil('there are two pages', async () => (await list({})).nextCursor !== null);
+    const links = page.getByRole('region', { name: 'Transactions' }).locator('a:has(code)');
+    const readIds = () => links.evaluateAll((found) => found.map((link) => link.getAttribute('title')));
+    const listIds = async (params) => (await list(params)).items.map(({ id }) => id);
+
+    await open('member?id=p-0001');
+    await page.getByRole('link', { name: 'Transactions', exact: true }).click();
+    await expectOpened('Transactions of n02 (p-0001)');
+    await links.first().waitFor();
+    await expectAccessible();
+
+    await page.getByRole('button', { name: 'Older' }).click();
+    await poll(readIds).toEqual(await listIds({ cursor: new URL(page.url()).searchParams.get('cursor') }));
+
+    await page.getByLabel('Kind').selectOption('reading');
+    await poll(async () => String(await readIds()) === String(await listIds({ kind: 'reading' }))).toBe(true);
+    expect(page.url()).not.toContain('cursor');
+  });
+
   it.each(['mouse', 'keyboard'])('opens a block from a scrolled list by %s, and returns', async (device) => {
     const activate = (control: Locator) => (device === 'mouse' ? control.click() : control.press('Enter'));
     await open('ledger');

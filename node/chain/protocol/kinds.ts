@@ -45,3 +45,8 @@ export const KINDS: Readonly<Record<TransactionKind, KindTraits>> = {
 
 /** Whether the regulator signs transactions of this kind. */
 export const isDecree = (kind: TransactionKind): boolean => KINDS[kind].signer === 'regulator';
+
+/** The kinds that a member or its meter signs. */
+export const MEMBER_KINDS: readonly TransactionKind[] = (Object.keys(KINDS) as TransactionKind[]).filter(
+  (kind) => ['member', 'meter', 'parties'].includes(KINDS[kind].signer),
+);

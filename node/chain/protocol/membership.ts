@@ -70,7 +70,7 @@ export const PostingState = new ContainerType(
 );
 
 /** Bit i of `Amendment.fields` selects field i. */
-const AMENDABLE = [
+export const AMENDABLE = [
   'pvWp',
   'batteryWh',
   'leaveStep',

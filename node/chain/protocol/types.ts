@@ -257,7 +257,7 @@ export const OrderPayload = new ContainerType(
 /** A protocol version and the first step under its rules. */
 export const Upgrade = new ContainerType({ version: Uint32, fromStep: Uint32 }, { typeName: 'Upgrade' });
 
-const payloads = {
+export const PAYLOAD_TYPES = {
   register: new ContainerType({ member: Member }, { typeName: 'RegisterPayload' }),
   admit: new ContainerType({ registration: Bytes32, miner: new BooleanType() }, { typeName: 'AdmitPayload' }),
   suspend: new ContainerType(
@@ -337,7 +337,7 @@ export const TransactionBody = new ContainerType(
     account: Uint32,
     /** Below the quota for market kinds; the next decree's number otherwise. */
     sequence: Uint16,
-    payload: new UnionType(TRANSACTION_KINDS.map((kind) => payloads[kind])),
+    payload: new UnionType(TRANSACTION_KINDS.map((kind) => PAYLOAD_TYPES[kind])),
   },
   { typeName: 'TransactionBody' },
 );
@@ -365,6 +365,6 @@ export type Genesis = ValueOf<typeof Genesis>;
 export type OrderPayload = ValueOf<typeof OrderPayload>;
 export type Block = ValueOf<typeof Block>;
 
-export type Payloads = { [K in TransactionKind]: ValueOf<(typeof payloads)[K]> };
+export type Payloads = { [K in TransactionKind]: ValueOf<(typeof PAYLOAD_TYPES)[K]> };
 export type TransactionBody = ValueOf<typeof TransactionBody>;
 export type Transaction = ValueOf<typeof Transaction>;

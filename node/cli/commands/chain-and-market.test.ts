@@ -16,6 +16,7 @@ const REQUESTS = [
   ['chain show 12', 'chain_search', { query: '12' }],
   ['chain blocks --from 9 --limit 5', 'chain_getBlocks', { from: 9, limit: 5 }],
   ['chain block 9 --full', 'chain_getBlock', { height: 9, transactions: 'full' }],
+  ['chain block 9 --balances', 'chain_getBlock', { height: 9, transactions: 'ids', balanceChanges: true }],
   [`chain tx ${ID}`, 'tx_getTimeline', { id: ID }],
   ['chain mempool --member p-3 --limit 5', 'tx_getPending', { account: 'p-3', limit: 5 }],
   ['chain reorgs --limit 5 --min-depth 2 --full', 'chain_getReorgs', { limit: 5, minDepth: 2, blocks: true }],

@@ -11,7 +11,9 @@ import { genesisOf, type NodeAccess, tipState } from '../access/node-access.ts';
 import { moneyToJson } from '../rpc/codec.ts';
 import { invalidParams } from '../rpc/errors.ts';
 import type { HandlersOf, Result } from '../rpc/schema/methods.ts';
+import { getBalance } from './balances/past-balance.ts';
 import { getDecisions } from './decisions.ts';
+import { listMemberTransactions } from './member-transactions.ts';
 import { listTestnetHomes } from './names.ts';
 import { asOf, type Queries, requireMemberAccount } from './queries.ts';
 import { statementHandlers } from './statements/statement.ts';
@@ -82,6 +84,8 @@ export function prosumerHandlers(queries: Queries): HandlersOf<'prosumer'> {
   return {
     ...statementHandlers(queries),
     prosumer_getDecisions: (params) => getDecisions(queries, params),
+    prosumer_getBalance: (params) => getBalance(queries, params),
+    prosumer_listTransactions: (params) => listMemberTransactions(queries, params),
     prosumer_list({ neighbourhood, limit, cursor }) {
       const tip = readTipContext(access);
       const items: Prosumer[] = [];

@@ -1,7 +1,9 @@
 /** Converts transactions to their RPC form, and finds them on the chain. */
 
 import type { HeaderNode } from '../../chain/consensus/header-chain.ts';
+import { listSigningAccounts } from '../../chain/market/parties.ts';
 import { senderNameOf } from '../../chain/market/sender-name.ts';
+import { accountName } from '../../chain/protocol/accounts.ts';
 import { kindOf, prepareIds, transactionId } from '../../chain/protocol/codec.ts';
 import { type Block, Transaction, type Transaction as TransactionValue } from '../../chain/protocol/types.ts';
 import { fromHex } from '../../platform/util/bytes.ts';
@@ -25,6 +27,7 @@ export function describeTransaction(transaction: TransactionValue): TransactionR
     kind: kindOf(body),
     step: body.step,
     account: senderNameOf(body),
+    parties: listSigningAccounts(body).map(accountName),
     sequence: body.sequence,
     payload: jsonOf(body.payload.value) as TransactionRow['payload'],
     signatures: signatures.map((signature) => signature.toHex()),

@@ -1,6 +1,7 @@
 /** The OpenRPC 1.2.6 document, generated from the method table (its test tools reject later versions). */
 import { setImmediate } from 'node:timers/promises';
 import * as z from 'zod';
+import { TRANSACTION_KINDS } from '../../chain/protocol/types.ts';
 import { RPC_CODES } from './errors.ts';
 import {
   addTitles,
@@ -10,6 +11,7 @@ import {
   toPascalCase,
 } from './open-rpc-schemas.ts';
 import { type AnyMethod, findMethod, METHOD_NAMES, RPC_VERSION } from './schema/methods.ts';
+import { buildPayloadSchema } from './schema/payloads.ts';
 import { describeEvent, TOPIC_SUMMARIES, TOPICS } from './schema/rpc.ts';
 
 export interface ContentDescriptor {
@@ -44,6 +46,8 @@ export interface OpenRpcMethod {
   'x-calls-per-minute': number | null;
   /** Only in `sub_subscribe`: the parameters of `sub_event` for each topic. */
   'x-events'?: ContentDescriptor[];
+  /** Only in `tx_get`: the payload of each kind of transaction. */
+  'x-payloads'?: ContentDescriptor[];
 }
 
 export interface OpenRpcDocument {
@@ -127,6 +131,7 @@ function describe(name: string, method: AnyMethod, schemas: Record<string, JsonS
     'x-light': method.light,
     'x-calls-per-minute': method.callsPerMinute ?? null,
     ...(name === 'sub_subscribe' && { 'x-events': describeEvents(schemas) }),
+    ...(name === 'tx_get' && { 'x-payloads': describePayloads(schemas) }),
   };
 }
 
@@ -141,6 +146,14 @@ function describeEvents(schemas: Record<string, JsonSchema>): ContentDescriptor[
     name: topic,
     description: TOPIC_SUMMARIES[topic],
     schema: describeOutput(describeEvent(topic), 'Event', { prefix: topic, schemas }),
+  }));
+}
+
+/** They are no union in a result's schema, because generated Go code would take any payload for the first kind. */
+function describePayloads(schemas: Record<string, JsonSchema>): ContentDescriptor[] {
+  return TRANSACTION_KINDS.map((kind) => ({
+    name: kind,
+    schema: describeOutput(buildPayloadSchema(kind), 'Payload', { prefix: kind, schemas }),
   }));
 }
 
@@ -200,8 +213,12 @@ function jsonSchema(schema: z.ZodType, target: Target): JsonSchema {
   return converted;
 }
 
-/** A result or an event. Only the document allows further fields: our own schemas stay strict, to catch undeclared ones. */
-function describeOutput(schema: z.ZodType, kind: 'Result' | 'Event', target: Omit<Target, 'io'>): JsonSchema {
+/** Only the document allows further fields: our own schemas stay strict, to catch undeclared ones. */
+function describeOutput(
+  schema: z.ZodType,
+  kind: 'Result' | 'Event' | 'Payload',
+  target: Omit<Target, 'io'>,
+): JsonSchema {
   const output = jsonSchema(schema, { ...target, io: 'output' });
 
   allowFurtherFields(output);

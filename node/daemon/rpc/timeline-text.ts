@@ -61,6 +61,22 @@ export function describeTransaction({ kind, payload }: Transaction, formats: Tim
   return `${verb} ${formats.energy(energyWh!)} at ${bound} ${formats.price(limitMicroEurPerKwh!)}`;
 }
 
+/** Like `describeTransaction`, but it tells a negotiated trade from the side of one of its parties. */
+export function describeOwnTransaction(
+  transaction: Transaction,
+  member: string,
+  formats: TimelineFormats,
+): string {
+  if (transaction.kind !== 'contract') return describeTransaction(transaction, formats);
+
+  const [seller, buyer] = transaction.parties;
+  const { energyWh, priceMicroEurPerKwh } = transaction.payload as Record<string, number>;
+  const terms = `${formats.energy(energyWh!)} at ${formats.price(priceMicroEurPerKwh!)}`;
+  return member === seller
+    ? `negotiated sale of ${terms} to ${formats.name(buyer!)}`
+    : `negotiated purchase of ${terms} from ${formats.name(seller!)}`;
+}
+
 /** Null unless the answer comes from another node than the one asked. */
 export function describeSource({ node, askedNode, otherBranch }: Timeline): string | null {
   if (node === askedNode) return null;

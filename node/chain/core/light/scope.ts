@@ -1,9 +1,8 @@
 /** Defines the facts that belong to a member, identically for the requesting and the proving node. */
 
 import { type HeaderNode, marketClockMs } from '../../consensus/header-chain.ts';
+import { listSigningAccounts } from '../../market/parties.ts';
 import { openSteps } from '../../market/windows.ts';
-import { kindOf, payloadOf } from '../../protocol/codec.ts';
-import { KINDS } from '../../protocol/kinds.ts';
 import type { StateScope } from '../../protocol/state-parts.ts';
 import type { Genesis, TransactionBody } from '../../protocol/types.ts';
 
@@ -18,15 +17,5 @@ export function scopeAfter(genesis: Genesis, node: HeaderNode, account: number):
 
 /** Whether a member signed a transaction, alone or with another. */
 export function isSignedBy(body: TransactionBody, account: number): boolean {
-  switch (KINDS[kindOf(body)].signer) {
-    case 'member':
-    case 'meter':
-      return body.account === account;
-    case 'parties':
-      return body.account === account || payloadOf(body, 'contract').buyer === account;
-    case 'applicant':
-    case 'oracle':
-    case 'regulator':
-      return false;
-  }
+  return listSigningAccounts(body).includes(account);
 }

@@ -1,12 +1,11 @@
 /** `wattmesh chain block|blocks`. */
 import type { Argv } from 'yargs';
-import { formatTradeKind } from '../../../chain/protocol/display-terms.ts';
 import { displayName } from '../../../chain/protocol/home-names.ts';
 import { parseBlockName, parseHeight } from '../../../daemon/rpc/block-names.ts';
 import type { RpcClient } from '../../../daemon/rpc/client.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { describeTransaction, type TimelineFormats } from '../../../daemon/rpc/timeline-text.ts';
-import { kwhText, priceText, timeText } from '../../../outputs/reports/format.ts';
+import { kwhText, timeText } from '../../../outputs/reports/format.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { connectToNode, listHomeNames, nodeLocale } from '../../connect.ts';
@@ -14,6 +13,7 @@ import { heightOption } from '../../height-option.ts';
 import { connectToHolder, withId } from '../../lookup.ts';
 import { LIMIT_OPTION, switchOption, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
+import { balanceLines, tradeLines } from './block-receipts.ts';
 import { loadFormats } from './transactions.ts';
 
 type Block = Result<'chain_getBlock'>;
@@ -30,19 +30,6 @@ function transactionLines({ transactions }: Block, formats: TimelineFormats): st
   return rows.length === 0 ? [] : ['', ...tableLines(['~TRANSACTION', 'FROM', '>STEP', 'CONTENT'], rows)];
 }
 
-function tradeLines({ receipts }: Block, { name }: TimelineFormats, currency: string): string[] {
-  const titles = ['~TRADE', 'KIND', 'SELLER', 'BUYER', '>kWh', `>${currency}/kWh`];
-  const rows = (receipts?.trades ?? []).map((trade) => [
-    trade.id,
-    formatTradeKind(trade.kind),
-    name(trade.seller),
-    name(trade.buyer),
-    kwhText(trade.energyWh),
-    priceText(trade.priceMicroEurPerKwh),
-  ]);
-  return rows.length === 0 ? [] : ['', ...tableLines(titles, rows)];
-}
-
 function refusalLines({ refusal, hash }: Block): string[] {
   if (refusal === undefined) return [];
 
@@ -56,7 +43,7 @@ function refusalLines({ refusal, hash }: Block): string[] {
   ];
 }
 
-/** A block's header, transactions and trades. */
+/** A block's header, transactions, trades and balance changes. */
 export async function describeBlock(client: RpcClient, block: Block): Promise<string[]> {
   const [formats, { currency }] = await Promise.all([loadFormats(client), nodeLocale(client)]);
 
@@ -77,13 +64,14 @@ export async function describeBlock(client: RpcClient, block: Block): Promise<st
     ...refusalLines(block),
     ...transactionLines(block, formats),
     ...tradeLines(block, formats, currency),
+    ...balanceLines(block, formats, currency),
   ];
 }
 
 export function blockCommand(y: Argv): Argv {
   return y.command(
     'block [id]',
-    'Show a block with its transactions and trades',
+    'Show a block with its transactions, trades and balance changes',
     (options) =>
       withNodeOptions(options)
         .positional('id', {
@@ -92,9 +80,13 @@ export function blockCommand(y: Argv): Argv {
           describe: 'Block height, hash or its first digits, "latest" or "final"',
         })
         .option('full', switchOption('With --json, include full transactions instead of IDs'))
+        .option('balances', {
+          type: 'boolean',
+          describe: 'Include the balance changes (default: unless --json)',
+        })
         .example('$0 chain block 12', 'Show block 12')
         .example('$0 chain block final', 'Show the newest irreversible block')
-        .example('$0 chain block 12 --full --json', 'Include full transactions'),
+        .example('$0 chain block 12 --full --balances --json', 'Print everything as JSON'),
     async (args) => {
       if (['list', 'ls'].includes(args.id)) {
         throw usageError(`unknown command "chain block ${args.id}"`, 'Did you mean: wattmesh chain blocks');
@@ -103,7 +95,9 @@ export function blockCommand(y: Argv): Argv {
       const isHeight = parseHeight(args.id) !== null && !HASH_LIKE.test(args.id);
       const { client } = await (isHeight ? connectToNode(args) : connectToHolder(args, args.id));
       const transactions = args.full || !args.json ? 'full' : 'ids';
-      const read = (name: string) => client.call('chain_getBlock', { ...parseBlockName(name), transactions });
+      const balanceChanges = (args.balances ?? !args.json) || undefined;
+      const read = (name: string) =>
+        client.call('chain_getBlock', { ...parseBlockName(name), transactions, balanceChanges });
 
       const block = isHeight
         ? await read(args.id)

@@ -69,9 +69,9 @@ it('prints a block with all its transactions and trades', async () => {
     'main chain yes',
     'TRANSACTION FROM STEP CONTENT',
     'x1 p-0003 3 buy 0.750 kWh at up to 0.1800 CHF/kWh',
-    'TRADE KIND SELLER BUYER kWh CHF/kWh',
-    't1 auction p-0007 p-0003 0.750 0.1425',
-    't2 auction p-0007 p-0003 0.750 0.1425',
+    'TRADE STEP KIND SELLER BUYER kWh CHF/kWh',
+    't1 3 auction p-0007 p-0003 0.750 0.1425',
+    't2 3 auction p-0007 p-0003 0.750 0.1425',
   ]);
   expect((await ask('chain block', { chain_getBlock: { mainChain: false } })).out).toMatch(
     / 1\nmain chain +no/,

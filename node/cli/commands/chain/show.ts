@@ -75,7 +75,12 @@ function memberLines(member: Result<'prosumer_get'>, formats: TimelineFormats): 
     ['meter', `import ${formats.energy(member.importWh)}, export ${formats.energy(member.exportWh)}`],
   ]);
 
-  return [...fields, '', `Its bill: wattmesh prosumer statement --member ${member.id}`];
+  return [
+    ...fields,
+    '',
+    `Its bill: wattmesh prosumer statement --member ${member.id}`,
+    `Its transactions: wattmesh prosumer transactions --member ${member.id}`,
+  ];
 }
 
 async function printMatch(client: RpcClient, match: Match, args: NodeOptions): Promise<void> {
@@ -86,7 +91,11 @@ async function printMatch(client: RpcClient, match: Match, args: NodeOptions): P
 
   switch (kind) {
     case 'block': {
-      const block = await client.call('chain_getBlock', { hash: id, transactions: 'full' });
+      const block = await client.call('chain_getBlock', {
+        hash: id,
+        transactions: 'full',
+        balanceChanges: true,
+      });
       return print(block, await describeBlock(client, block));
     }
     case 'transaction': {

@@ -11,18 +11,13 @@ import { connectToNode, listHomeNames } from '../../connect.ts';
 import { noteCoveredSteps } from '../../covered-steps.ts';
 import { OUT_FILE_OPTION, withNodeOptions } from '../../options.ts';
 import { printLine, printNote } from '../../output.ts';
+import { balanceCommand, transactionsCommand } from './account.ts';
 import { decisionsCommand } from './decisions.ts';
+import { MEMBER_OPTION, ownMember } from './member-option.ts';
 
 const FORMATS = ['text', 'json', 'csv', 'html'] as const;
 
 type Statement = Result<'prosumer_getStatement'>;
-
-/** The node's own member. Throws USAGE if the node is not a member. */
-async function ownMember(client: RpcClient): Promise<string> {
-  const { member, name } = await client.call('node_info');
-  if (member !== null) return member;
-  throw usageError(`${name} is not a member`, 'specify a member, such as --member p-0003');
-}
 
 async function monthStatement(client: RpcClient, member: string, month: string): Promise<Statement> {
   const { itemisedStatement } = await import('../../../outputs/billing/statements/itemised.ts');
@@ -58,10 +53,7 @@ function statementCommand(y: Argv): Argv {
     "Show a member's itemised statement, reconciled with the ledger",
     (options) =>
       withNodeOptions(options)
-        .option('member', {
-          type: 'string',
-          describe: "Member, such as p-0003 (default: this node's member)",
-        })
+        .option('member', MEMBER_OPTION)
         .option('from-step', { type: 'number', default: 0, describe: 'First step' })
         .option('to-step', { type: 'number', describe: 'Last step (default: last cleared)' })
         .option('month', { type: 'string', describe: 'Final steps of a local calendar month, as YYYY-MM' })
@@ -117,7 +109,8 @@ function statementCommand(y: Argv): Argv {
   );
 }
 
-export const prosumerCommand = declareGroup('prosumer', 'Show member statements and trading decisions', [
-  statementCommand,
-  decisionsCommand,
-]);
+export const prosumerCommand = declareGroup(
+  'prosumer',
+  "Show a member's statement, balance, transactions and decisions",
+  [statementCommand, balanceCommand, transactionsCommand, decisionsCommand],
+);

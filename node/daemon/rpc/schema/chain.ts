@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { parseHeight } from '../block-names.ts';
+import { balanceChange } from './balances.ts';
 import {
   accountName,
   asOf,
@@ -104,6 +105,13 @@ function block() {
     sizeBytes: uint32(),
     transactions: z.union([z.array(hash()), z.array(transaction())]),
     receipts: receipts().nullable().describe('null for a block that this node did not execute'),
+    balanceChanges: z
+      .array(balanceChange())
+      .nullable()
+      .optional()
+      .describe(
+        'if asked for; they add up to zero, and other accounts are unchanged; null like the receipts',
+      ),
     mainChain: z.boolean(),
     confirmations: uint32(),
     final: z.boolean(),
@@ -202,6 +210,7 @@ export const chainMethods = {
           height: heightParam().optional(),
           hash: hashParam().optional(),
           transactions: z.enum(['ids', 'full']).default('ids'),
+          balanceChanges: z.boolean().optional().describe('include what the block did to each balance'),
         })
         .refine((given) => given.height === undefined || given.hash === undefined, {
           message: 'specify either height or hash',

@@ -3,6 +3,7 @@
 import type * as z from 'zod';
 import { auditMethods } from './audit.ts';
 import { authorityMethods } from './authorities.ts';
+import { balanceMethods } from './balances.ts';
 import { billingMethods } from './billing.ts';
 import { bookMethods } from './book.ts';
 import { chainMethods } from './chain.ts';
@@ -51,6 +52,7 @@ export const METHODS = {
   ...prosumerMethods,
   ...decisionMethods,
   ...statementMethods,
+  ...balanceMethods,
   ...billingMethods,
   ...communityMethods,
   ...regulatorMethods,

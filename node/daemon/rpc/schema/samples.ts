@@ -42,6 +42,7 @@ export const SAMPLE_TRANSACTION = {
   kind: 'order',
   step: 3,
   account: 'p-0003',
+  parties: ['p-0003'],
   sequence: 0,
   payload: { side: 0, energyWh: 750, limitMicroEurPerKwh: 180_000 },
   signatures: ['5e'.repeat(64)],

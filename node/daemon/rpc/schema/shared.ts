@@ -80,10 +80,15 @@ export function transaction() {
     kind: text(40),
     step: uint32(),
     account: accountName(),
+    parties: z
+      .array(accountName())
+      .describe(
+        'the accounts that signed, a seller before its buyer; empty for a regulator, oracle or newcomer',
+      ),
     sequence: uint(0xffff),
     payload: z
       .record(z.string(), json())
-      .describe('kind-specific fields; bytes as hex, 64-bit amounts as decimal strings'),
+      .describe("depends on the kind; see the reference's transaction payloads"),
     signatures: z.array(hexBytes()),
     sizeBytes: uint32(),
   });

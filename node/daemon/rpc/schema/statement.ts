@@ -35,7 +35,7 @@ function tariffParts() {
     .describe('exact breakdown of the amount under a banded tariff');
 }
 
-function line() {
+export function statementLine() {
   return z.strictObject({
     step: uint32(),
     calendarMs: ms().describe('calendar start of the step'),
@@ -111,7 +111,7 @@ export function statement() {
     laterNanoEur: nanoEur().describe('sum of lines already posted for later steps'),
     balanceNanoEur: nanoEur().describe('balance at asOf: closing plus later'),
     simulated: z.boolean().optional().describe('some or all of the energy is simulated'),
-    lines: z.array(line()),
+    lines: z.array(statementLine()),
     readings: z.array(reading()).describe('settlement line of each settled step'),
     totals: z.strictObject({
       valueNanoEur: nanoEur(),

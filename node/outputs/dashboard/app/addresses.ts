@@ -1,7 +1,16 @@
 /** What an address means to the router: which page it names, and which range of steps it carries. */
 
 /** The parameters that make the Ledger show something in place of its list. */
-export const LEDGER_SUBJECTS = ['find', 'block', 'tx', 'trade', 'account', 'policy', 'settled'] as const;
+export const LEDGER_SUBJECTS = [
+  'find',
+  'block',
+  'tx',
+  'trade',
+  'account',
+  'policy',
+  'settled',
+  'transactions',
+] as const;
 
 /** The parameters that name what a page is about. All others are steps, ranges and filters. */
 const SUBJECTS: Readonly<Record<string, readonly string[]>> = {

@@ -53,6 +53,10 @@ export function ledgerHref(what: 'block' | 'tx' | 'trade' | 'account', id: strin
   return `/ledger?${what}=${encodeURIComponent(id)}`;
 }
 
+/** URL of the list of a member's transactions. */
+export const transactionsHref = (member: string): string =>
+  `/ledger?transactions=${encodeURIComponent(member)}`;
+
 /** URL of the proof of the active policy. */
 export const POLICY_HREF = '/ledger?policy=now';
 

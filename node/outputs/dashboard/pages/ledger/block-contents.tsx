@@ -1,9 +1,11 @@
 /** A block's transactions and receipts. */
 import { Link } from 'wouter';
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
+import { sumBy } from '../../../../platform/util/sums.ts';
 import { AccountLink, HashLink, Panel, Table } from '../../app/parts.tsx';
 import { count, energy, inWords, temperature, wholesalePrice } from '../../format.ts';
 import { messages } from '../../messages.ts';
+import { BalanceChanges } from './balance-changes.tsx';
 
 const text = messages.ledger;
 
@@ -17,7 +19,7 @@ export function BlockContents({ block }: { block: Block }) {
       {block.receipts === null ? (
         <p className="quiet">{text.notExecuted}</p>
       ) : (
-        <Decided receipts={block.receipts} />
+        <Decided hash={block.hash} receipts={block.receipts} />
       )}
     </>
   );
@@ -44,22 +46,40 @@ function Transactions({ block }: { block: Block }) {
   );
 }
 
-function Decided({ receipts }: { receipts: Receipts }) {
+/** A block can clear one step and settle an earlier one. Each has its own trades. */
+function StepCaptions({ receipts: { clearings, settlements, trades } }: { receipts: Receipts }) {
+  const settledSteps = [...new Set(settlements.map(({ step }) => step))];
+  const sumGridWh = (settled: number) =>
+    sumBy(trades, ({ step, kind, energyWh }) =>
+      step === settled && kind.startsWith('GRID_') ? energyWh : 0,
+    );
+
+  return (
+    <>
+      {settledSteps.map((step) => (
+        <p key={step}>{text.settled(count(step), energy(sumGridWh(step)))}</p>
+      ))}
+      {clearings.map((clearing) => (
+        <p key={clearing.step}>
+          {text.cleared(
+            count(clearing.step),
+            text.rules[clearing.rule],
+            energy(clearing.tradedWh),
+            wholesalePrice(clearing.wholesaleMicroEurPerKwh),
+            temperature(clearing.temperatureCentiC),
+          )}{' '}
+          <Link href={`/market?step=${clearing.step}`}>{messages.pages.market}</Link>
+        </p>
+      ))}
+    </>
+  );
+}
+
+function Decided({ hash, receipts }: { hash: string; receipts: Receipts }) {
   return (
     <>
       <Panel title={`${text.trades} (${count(receipts.trades.length)})`}>
-        {receipts.clearings.map((clearing) => (
-          <p key={clearing.step}>
-            {text.cleared(
-              count(clearing.step),
-              clearing.rule,
-              energy(clearing.tradedWh),
-              wholesalePrice(clearing.wholesaleMicroEurPerKwh),
-              temperature(clearing.temperatureCentiC),
-            )}{' '}
-            <Link href={`/market?step=${clearing.step}`}>{messages.pages.market}</Link>
-          </p>
-        ))}
+        <StepCaptions receipts={receipts} />
         <Table
           caption={text.trades}
           rows={receipts.trades}
@@ -67,6 +87,7 @@ function Decided({ receipts }: { receipts: Receipts }) {
           empty={text.noTrades}
           columns={[
             { title: text.id, cell: ({ id }) => <HashLink what="trade" hash={id} /> },
+            { title: messages.app.step, numeric: true, cell: ({ step }) => count(step) },
             { title: messages.live.kind, cell: ({ kind }) => messages.kinds[kind] },
             { title: messages.live.from, cell: ({ seller }) => <AccountLink account={seller} /> },
             { title: messages.live.to, cell: ({ buyer }) => <AccountLink account={buyer} /> },
@@ -75,6 +96,7 @@ function Decided({ receipts }: { receipts: Receipts }) {
           ]}
         />
       </Panel>
+      <BalanceChanges hash={hash} />
       {receipts.settlements.length > 0 && <Settlements rows={receipts.settlements} />}
       {receipts.actions.length > 0 && (
         <Panel title={text.actions}>

@@ -14,6 +14,7 @@ import { useEnding } from '../../rpc/ended.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import { BlockDetail } from './block-detail.tsx';
 import { ForkTree } from './fork-tree.tsx';
+import { MemberTransactions } from './member-transactions.tsx';
 import { AccountDetail, PolicyDetail, SettlementDetail, TradeDetail } from './proven-details.tsx';
 import { SearchResult } from './search-result.tsx';
 import { Tamper } from './tamper.tsx';
@@ -47,6 +48,7 @@ function renderDetail(name: (typeof LEDGER_SUBJECTS)[number], query: URLSearchPa
     return member === null ? null : <SettlementDetail key={key} step={Number(value) || 0} member={member} />;
   }
 
+  if (name === 'transactions') return <MemberTransactions key={key} id={value} />;
   if (name === 'account') return <AccountDetail key={key} name={value} />;
   if (name === 'tx' && id !== null) return <TransactionDetail key={key} id={id} />;
   if (name === 'trade' && id !== null) return <TradeDetail key={key} id={id} />;

@@ -1,13 +1,14 @@
 /** One member: equipment, counters, the agent's planned load, PV and battery with reasons, and the statement. */
 
 import { useEffect, useEffectEvent } from 'react';
+import { Link } from 'wouter';
 import { findHome } from '../../../../chain/protocol/home-names.ts';
 import { MemberChoice } from '../../app/member-choice.tsx';
 import { useDisplayName, useHomes } from '../../app/names.ts';
 import { Await, Figure, Figures, Panel } from '../../app/parts.tsx';
 import { RangeHeading, showStep, useRange } from '../../app/range.tsx';
 import { TokenNote, useHasToken } from '../../app/token.tsx';
-import { ledgerHref, setQuery, stepOf, usePageQuery } from '../../app/urls.ts';
+import { ledgerHref, setQuery, stepOf, transactionsHref, usePageQuery } from '../../app/urls.ts';
 import { count, energy, money, power } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useEnding } from '../../rpc/ended.ts';
@@ -57,6 +58,7 @@ export default function MemberPage() {
           {...(own === null ? {} : { own: { id: own, words: messages.network.thisNode } })}
           onChange={(next) => setQuery({ id: next })}
         />
+        {id !== null && <Link href={transactionsHref(id)}>{messages.ledger.transactions}</Link>}
       </p>
       {id !== null && <OneMember id={id} isOwn={id === own} />}
       {node.data !== undefined && own === null && !hasEnded && (
