@@ -26,7 +26,8 @@ VOLUME /data
 # Peers; JSON-RPC, dashboard, health and metrics (bound to loopback unless the configuration says otherwise).
 EXPOSE 4001 8645
 STOPSIGNAL SIGTERM
+# Without agent:false, the check would use a proxy that the environment names.
 HEALTHCHECK --interval=15s --timeout=5s --start-period=60s --retries=4 \
-  CMD ["node", "-e", "fetch('http://127.0.0.1:8645/healthz').then((r)=>process.exit(r.ok?0:1),()=>process.exit(1))"]
+  CMD ["node", "-e", "http.get('http://127.0.0.1:8645/healthz',{agent:false},(r)=>process.exit(r.statusCode===200?0:1)).on('error',()=>process.exit(1))"]
 ENTRYPOINT ["wattmesh"]
 CMD ["start", "--set", "rpc.port=8645"]

@@ -36,6 +36,7 @@ function nextCommand(error: unknown, argv: readonly string[]): string | null {
     return 'To bill from files instead, give --community FILE and name no node.';
   if (error.code === 'RPC_UNAUTHORISED' && error.details.access === 'read')
     return "Next: as the node's user, add --data-dir DIR; otherwise add --read-key-file FILE";
+  if (error.details.isUnproven === true) return null;
   if (error.code === 'BLOCK_NOT_FOUND' && 'orphaned' in error.details) return null;
   const next = NEXT[error.code];
   return next === undefined ? null : `Next: ${next}`;

@@ -1,7 +1,7 @@
 /** Lets a command that waits for a node's chain ask a testnet's manual clock for blocks. */
 import { clientOf } from '../daemon/rpc/client-pool.ts';
 import type { Result } from '../daemon/rpc/schema/methods.ts';
-import { readToken } from '../inputs/config/running-file.ts';
+import { readGuardedToken } from '../inputs/config/folder-secrets.ts';
 import { describeStepChange } from '../platform/util/step-text.ts';
 import { printNote } from './output.ts';
 import type { Target } from './target.ts';
@@ -18,7 +18,11 @@ export async function withNextBlock<T>(
 
   try {
     return await work(async () => {
-      const client = clientOf({ url, token: dataDir && readToken(dataDir), timeoutMs: ADVANCE_TIMEOUT_MS });
+      const client = clientOf({
+        url,
+        token: dataDir === null ? null : readGuardedToken(dataDir),
+        timeoutMs: ADVANCE_TIMEOUT_MS,
+      });
       const advanced = await client.call('lab_advance', { blocks: 1 });
       steps = { from: steps?.from ?? advanced.from.step, to: advanced.step };
       return advanced;

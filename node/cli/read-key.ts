@@ -1,7 +1,9 @@
 /** Finds the read key that a command sends where it has no token, or must outlast a restart of the node. */
-import { connectionError } from '../daemon/rpc/client-errors.ts';
+import { asConnectionError, readJson } from '../daemon/rpc/client-errors.ts';
+import { createAgent, postJson, revealSecret, type Secret } from '../daemon/rpc/client-guard.ts';
 import { loadReadKey, READ_KEY_TEXT } from '../daemon/rpc/read-key.ts';
 import { dataFolder } from '../inputs/config/data-folder.ts';
+import { guardReadKey, readGuardedToken } from '../inputs/config/folder-secrets.ts';
 import { nameUser, statIfReachable } from '../platform/files/folder-owner.ts';
 import { ENTER, findRefusal } from '../platform/files/path-access.ts';
 import { MAX_BYTES, readTextFile } from '../platform/files/read-file.ts';
@@ -33,10 +35,11 @@ function checkReadKey(text: string, source: string): string {
 }
 
 /** The option outranks the node's folder, and that outranks WATTMESH_READ_KEY, which may be meant for another node. */
-export function findReadKey(options: NodeOptions, dataDir: string | null): string | null {
+export function findReadKey(options: NodeOptions, dataDir: string | null): Secret | null {
   const path = options['read-key-file'];
   if (path !== undefined) return checkReadKey(readTextFile(path, MAX_BYTES.secret), path);
-  if (dataDir !== null) return loadReadKey(dataFolder(dataDir).readKey);
+  if (dataDir !== null)
+    return guardReadKey(loadReadKey(dataFolder(dataDir).readKey), readGuardedToken(dataDir));
 
   const { WATTMESH_READ_KEY: text } = process.env;
   return text ? checkReadKey(text, 'WATTMESH_READ_KEY') : null;
@@ -45,25 +48,27 @@ export function findReadKey(options: NodeOptions, dataDir: string | null): strin
 /** The lines of `status` with the dashboard's link. Only a terminal gets one, since other output may end up in a log. */
 export async function requestLink(
   url: string,
-  readKey: string | null,
+  readKey: Secret | null,
   { timeout }: NodeOptions,
 ): Promise<[string, string][]> {
   if (readKey === null || !process.stdout.isTTY) return [];
 
-  const response = await fetch(`${url}/link/code`, {
-    method: 'POST',
-    headers: { 'content-type': 'application/json' },
-    body: JSON.stringify(readKey),
-    signal: AbortSignal.timeout(Math.round(timeout * 1000)),
-  }).catch((error: Error) => {
-    throw connectionError(error.message, url, error);
+  const timeoutMs = Math.round(timeout * 1000);
+  const response = await postJson(`${url}/link/code`, revealSecret(readKey), {
+    agent: createAgent({ url, token: readKey, timeoutMs }),
+    signal: AbortSignal.timeout(timeoutMs),
+  }).catch((error: unknown) => {
+    throw asConnectionError(error, url);
   });
-  if (!response.ok) {
-    const remedy = response.status === 404 ? 'restart the node with this release' : 'check the read key';
-    return [['dashboard', `no link (HTTP status ${response.status}); ${remedy}`]];
+
+  const status = response.statusCode;
+  if (status !== 200) {
+    response.destroy();
+    const remedy = status === 404 ? 'restart the node with this release' : 'check the read key';
+    return [['dashboard', `no link (HTTP status ${status}); ${remedy}`]];
   }
 
-  const { code } = (await response.json()) as { code: string };
+  const { code } = (await readJson(response, url)) as { code: string };
   return [
     ['dashboard', `${url}/#code=${code}`],
     ['', 'keep it private; it works once, within ten minutes'],

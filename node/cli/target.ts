@@ -11,17 +11,19 @@ import {
 } from '../../testnet/launcher/locate.ts';
 import type { RpcClient } from '../daemon/rpc/client.ts';
 import { readWithEither } from '../daemon/rpc/client-forwarding.ts';
+import type { Secret } from '../daemon/rpc/client-guard.ts';
 import { clientOf } from '../daemon/rpc/client-pool.ts';
-import { loadReadKey } from '../daemon/rpc/read-key.ts';
 import { nodeFolder } from '../inputs/community/folder.ts';
 import { awaitsAdmission, dataFolder } from '../inputs/config/data-folder.ts';
 import { hasMark } from '../inputs/config/folder-marks.ts';
-import { type RunningFile, readRunningFile, readToken } from '../inputs/config/running-file.ts';
+import { isUnproven, readGuardedToken } from '../inputs/config/folder-secrets.ts';
+import { type RunningFile, readRunningFile } from '../inputs/config/running-file.ts';
 import { openFolder, type Purpose } from '../library/folder-client.ts';
 import { hasCode, WattmeshError } from '../platform/util/errors.ts';
 import { shellWord } from '../platform/util/shell-word.ts';
 import { usageError } from '../platform/util/usage-error.ts';
 import { awaitStart } from './await-start.ts';
+import { followAddress } from './follow-address.ts';
 import { checkAddress, type NodeOptions } from './options.ts';
 import { printWarning } from './output.ts';
 import { defaultDataDir, resolveDataDir } from './paths.ts';
@@ -32,6 +34,8 @@ import { recordTarget } from './selection.ts';
 interface Candidate {
   url: string;
   dataDir: string | null;
+  /** The user gave the address, which then counts for more than the folder. */
+  isAddressed?: boolean;
 }
 
 export interface Target extends Candidate {
@@ -39,9 +43,9 @@ export interface Target extends Candidate {
   /** Creates a client that outlasts a restart and a new key, as far as the node's folder is known. */
   follow(purpose: Purpose): RpcClient;
   /** Null if none is known. */
-  readKey: string | null;
+  readKey: Secret | null;
   /** What `client` sends: the token, or else the read key. */
-  secret: string | null;
+  secret: Secret | null;
 }
 
 export interface Search {
@@ -120,11 +124,16 @@ function checkedUrl(text: string): string {
 }
 
 /** Resolves a node given by URL to its data folder, if known, so that its token can be used. */
-function byUrl(text: string, options: NodeOptions): Candidate {
+async function byUrl(text: string, options: NodeOptions): Promise<Candidate> {
   const url = checkedUrl(text);
-  if (options['data-dir'] !== undefined) return { url, dataDir: resolve(options['data-dir']) };
-  const known = inOptionalTestnet(options.dir);
-  return known.find((candidate) => candidate.url === url) ?? { url, dataDir: null };
+  if (options['data-dir'] !== undefined)
+    return { url, dataDir: resolve(options['data-dir']), isAddressed: true };
+
+  // A killed node leaves its address behind, and another node may have taken the port.
+  for (const known of inOptionalTestnet(options.dir)) {
+    if (known.url === url && !isUnproven(await probe(known))) return { ...known, isAddressed: true };
+  }
+  return { url, dataDir: null, isAddressed: true };
 }
 
 /** Empty if there is no usable testnet. */
@@ -137,22 +146,15 @@ function inOptionalTestnet(dir: string | undefined): Candidate[] {
   }
 }
 
-/** Null if no node answers. A refusal is an answer, but names no peer id. */
-async function probe(url: string, token: string | null = null): Promise<{ peerId: string | null } | null> {
+/** The peer id of the folder's node at that address, or why there is none. */
+export async function probe({ url, dataDir }: Candidate): Promise<string | WattmeshError> {
+  const token = dataDir === null ? null : readGuardedToken(dataDir);
   try {
-    return await clientOf({ url, token, timeoutMs: PROBE_MS }).call('node_info');
+    return (await clientOf({ url, token, timeoutMs: PROBE_MS }).call('node_info')).peerId;
   } catch (error) {
-    if (hasCode(error, 'RPC_UNAUTHORISED')) return { peerId: null };
-    if (error instanceof WattmeshError) return null;
+    if (error instanceof WattmeshError) return error;
     throw error;
   }
-}
-
-/** The address may be a stranger's, so it gets the folder's read key only if it asks for one, and never the token. */
-export async function askPeerId(url: string, dataDir: string): Promise<string | null> {
-  let answer = await probe(url);
-  if (answer?.peerId === null) answer = await probe(url, loadReadKey(dataFolder(dataDir).readKey));
-  return answer?.peerId ?? null;
 }
 
 /** Whether `url` is an address of the node in `dataDir`, such as a container's published port. */
@@ -161,7 +163,7 @@ async function leadsToFolder(url: string, dataDir: string): Promise<boolean> {
   // A folder without a node only supplies the token.
   if (running === null) return !existsSync(dataFolder(dataDir).config);
 
-  return running.url === url || (await askPeerId(url, dataDir)) === running.peerId;
+  return running.url === url || (await probe({ url, dataDir })) === running.peerId;
 }
 
 /** The node of WATTMESH_RPC, unless an option selects another. */
@@ -169,7 +171,7 @@ async function fromEnvironment(options: NodeOptions): Promise<Candidate | null> 
   const text = process.env.WATTMESH_RPC;
   if (!text || options.rpc !== undefined || options.node !== undefined) return null;
 
-  const candidate = byUrl(text, options);
+  const candidate = await byUrl(text, options);
   if (candidate.dataDir === null) return options.dir === undefined ? candidate : null;
   return (await leadsToFolder(candidate.url, candidate.dataDir)) ? candidate : null;
 }
@@ -215,7 +217,7 @@ async function choose(options: NodeOptions, { ownByDefault }: Search): Promise<C
   const dataDir = options['data-dir'] === undefined ? null : resolve(options['data-dir']);
   if (dataDir !== null) await awaitStart(dataDir, options.timeout);
 
-  const addressed = options.rpc ? byUrl(options.rpc, options) : await fromEnvironment(options);
+  const addressed = await (options.rpc ? byUrl(options.rpc, options) : fromEnvironment(options));
   if (addressed !== null) return addressed;
 
   if (dataDir !== null) return inFolder(dataDir, options);
@@ -226,7 +228,10 @@ async function choose(options: NodeOptions, { ownByDefault }: Search): Promise<C
   if (ownByDefault) return inFolder(requireNodeFolder(options), options);
 
   const candidates = options.dir === undefined ? listDefaults(options.timeout) : inTestnet(options.dir);
-  for await (const candidate of candidates) if ((await probe(candidate.url)) !== null) return candidate;
+  for await (const candidate of candidates) {
+    const answer = await probe(candidate);
+    if (typeof answer === 'string' || hasCode(answer, 'RPC_UNAUTHORISED')) return candidate;
+  }
   throw noNode(
     'no node is reachable',
     'run "wattmesh testnet up", or "wattmesh testnet open" for a finished run, or specify a node with --rpc or --data-dir',
@@ -239,7 +244,36 @@ async function findDefaultFolder(url: string): Promise<string | null> {
   const running = readRunningFile(dataDir);
 
   // A killed node leaves its address behind, and another node may have taken the port.
-  return running?.url === url && (await askPeerId(url, dataDir)) === running.peerId ? dataDir : null;
+  return running?.url === url && (await probe({ url, dataDir })) === running.peerId ? dataDir : null;
+}
+
+async function findSecrets(
+  { url, dataDir }: Candidate,
+  options: NodeOptions,
+): Promise<Pick<Target, 'readKey' | 'secret'>> {
+  const readKey = findReadKey(options, dataDir ?? (await findDefaultFolder(url)));
+  return { readKey, secret: (dataDir === null ? null : readGuardedToken(dataDir)) ?? readKey };
+}
+
+/** Follows the address that the user gave, and otherwise the folder. */
+function followNode(
+  target: Omit<Target, 'client' | 'follow'>,
+  options: NodeOptions,
+  purpose: Purpose,
+): RpcClient {
+  const { url, dataDir, readKey } = target;
+  const timeoutMs = Math.round(options.timeout * 1000);
+  if (!target.isAddressed)
+    return openFolder(dataDir!, { readKey: typeof readKey === 'string' ? readKey : undefined, timeoutMs })(
+      purpose,
+    );
+
+  const open = (token: Secret | null): RpcClient => clientOf({ url, token, timeoutMs });
+  return followAddress(async () => {
+    const latest = await findSecrets(await byUrl(url, options), options);
+    if (purpose === 'write' || latest.secret === null) return open(latest.secret);
+    return latest.readKey === null ? readWithEither(open(null), open(latest.secret)) : open(latest.readKey);
+  });
 }
 
 /**
@@ -249,31 +283,13 @@ export async function findNode(options: NodeOptions, search: Search = {}): Promi
   const candidate = await choose(options, search);
   await recordTarget(candidate.dataDir, options.node);
 
-  const { url, dataDir } = candidate;
-  const keyDir = dataDir ?? (await findDefaultFolder(url));
-  const readKey = findReadKey(options, keyDir);
-  const secret = (dataDir && readToken(dataDir)) ?? readKey;
-
+  const target = { ...candidate, ...(await findSecrets(candidate, options)) };
   const timeoutMs = Math.round(options.timeout * 1000);
-  const open = (token: string | null): RpcClient => clientOf({ url, token, timeoutMs });
-  const client = open(secret);
-
-  const running = keyDir === null ? null : readRunningFile(keyDir);
-  const follow = (purpose: Purpose): RpcClient => {
-    if (keyDir === null || running === null) {
-      if (purpose === 'write' || secret === null) return client;
-      return readKey === null ? readWithEither(open(null), client) : open(readKey);
-    }
-
-    // An address or a key that the user gave in place of the folder's stays.
-    const given = {
-      ...(url !== running.url && { url }),
-      ...(options['read-key-file'] !== undefined && readKey !== null && { readKey }),
-    };
-    return openFolder(keyDir, { ...given, timeoutMs })(dataDir === null ? 'read' : purpose);
+  return {
+    ...target,
+    client: clientOf({ url: target.url, token: target.secret, timeoutMs }),
+    follow: (purpose) => followNode(target, options, purpose),
   };
-
-  return { ...candidate, client, follow, readKey, secret };
 }
 
 /** The node that `testnet open` serves for the selected testnet; null if there is none. */

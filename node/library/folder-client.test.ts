@@ -9,17 +9,11 @@ const ORDER = { side: 'buy', energyWh: 100, limitMicroEurPerKwh: 150_000 };
 let starts = 0;
 
 /** A node in `dataDir` that counts its orders. Its `server.stop` leaves `running.json` behind, as a kill does. */
-async function startNode(
-  dataDir,
-  { port = 0, genesisHash = 'g', onInfo = () => {}, onOrder = () => {} } = {},
-) {
+async function startNode(dataDir, { port = 0, genesisHash = 'g', onOrder = () => {} } = {}) {
   const identity = { peerId: 'peer', startedMs: ++starts };
   const orders = [];
   const handlers = exampleHandlers({
-    node_info() {
-      onInfo();
-      return { ...identity, genesisHash };
-    },
+    node_info: () => ({ ...identity, genesisHash }),
     async market_submitOrder(order) {
       orders.push(order);
       await onOrder();
@@ -36,7 +30,7 @@ async function startNode(
   });
   writeFileSync(
     join(dataDir, 'running.json'),
-    JSON.stringify({ ...identity, url: node.url, p2p: [], pid: 1 }),
+    JSON.stringify({ ...identity, url: node.url, p2p: [], pid: 1, provesToken: true }),
   );
   return { ...node, orders };
 }
@@ -66,21 +60,20 @@ it.each(['the same', 'another'])('writes after a restart on %s port', async (whe
   expect(await waited).toEqual({ status: 'final' });
 });
 
-it('repeats a refused call once, and only if the token file has changed', async () => {
+it('repeats a refused call only if the token file has changed', async () => {
   const dataDir = await temporaryFolder();
-  const replacements = [];
-  const onInfo = () => replacements.length > 0 && writeFileSync(join(dataDir, 'token'), replacements.shift());
-  const node = await startNode(dataDir, { onInfo });
+  const node = await startNode(dataDir);
 
-  /** The file changes during each check of the node, which lies between reading the token and sending it. */
-  const orderWith = (first, ...later) => {
+  /** The file changes after the client has read it, as when a restart overtakes the call. */
+  const orderWith = (first, later) => {
     writeFileSync(join(dataDir, 'token'), first);
-    replacements.push(...later);
-    return openClient({ dataDir }).order();
+    const ordered = openClient({ dataDir }).order();
+    writeFileSync(join(dataDir, 'token'), later);
+    return ordered;
   };
 
-  await expect(orderWith('old')).rejects.toMatchObject({ code: 'RPC_UNAUTHORISED' });
-  await expect(orderWith('older', 'old', node.token)).rejects.toMatchObject({ code: 'RPC_UNAUTHORISED' });
+  await expect(orderWith('old', 'old')).rejects.toMatchObject({ code: 'NODE_UNREACHABLE' });
+  await expect(orderWith('older', 'old')).rejects.toMatchObject({ code: 'NODE_UNREACHABLE' });
   expect(node.orders).toHaveLength(0);
 
   expect(await orderWith('old', node.token)).toEqual({ id: 'order' });
@@ -134,7 +127,7 @@ it("prefers a given address to the folder's", async () => {
   const dataDir = await temporaryFolder();
   const { url, orders } = await startNode(dataDir);
   const inContainer = { peerId: 'peer', startedMs: starts, url: 'http://127.0.0.1:0', p2p: [], pid: 1 };
-  writeFileSync(join(dataDir, 'running.json'), JSON.stringify(inContainer));
+  writeFileSync(join(dataDir, 'running.json'), JSON.stringify({ ...inContainer, provesToken: true }));
 
   await openClient({ dataDir, url }).order();
   expect(orders).toHaveLength(1);

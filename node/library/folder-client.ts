@@ -1,12 +1,12 @@
 /** Clients that find a node by its data folder, and follow it across restarts. */
 import { existsSync } from 'node:fs';
-import { isDeepStrictEqual } from 'node:util';
 import { createRpcClient, type RpcClient, type RpcClientOptions } from '../daemon/rpc/client.ts';
 import { connectionError } from '../daemon/rpc/client-errors.ts';
 import { createForwardingClient, type Request } from '../daemon/rpc/client-forwarding.ts';
 import { loadReadKey } from '../daemon/rpc/read-key.ts';
 import { dataFolder } from '../inputs/config/data-folder.ts';
-import { readRunningFile, readToken } from '../inputs/config/running-file.ts';
+import { guardReadKey, isUnproven, readGuardedToken } from '../inputs/config/folder-secrets.ts';
+import { readRunningFile } from '../inputs/config/running-file.ts';
 import { hasCode, WattmeshError } from '../platform/util/errors.ts';
 import { shellWord } from '../platform/util/shell-word.ts';
 
@@ -56,25 +56,27 @@ function readContact({ dataDir, options }: Folder): Contact {
   if (running === null) throw explainAbsence(dataDir);
 
   const { url, peerId, startedMs } = running;
+  const token = readGuardedToken(dataDir);
+  const readKey = options.readKey ?? guardReadKey(loadReadKey(dataFolder(dataDir).readKey), token);
   const credentials = {
-    read: { token: options.readKey ?? loadReadKey(dataFolder(dataDir).readKey) ?? undefined },
-    write: { token: readToken(dataDir) ?? undefined },
+    read: { token: readKey ?? undefined },
+    write: { token: token ?? undefined },
   };
   return { url: options.url ?? url, peerId, startedMs, credentials };
 }
 
-async function checkNode(folder: Folder, contact: Contact, reader: RpcClient): Promise<void> {
-  // A killed node leaves its address behind, and another node may have taken the port.
-  const explainStranger = (): WattmeshError =>
-    explainAbsence(folder.dataDir, `: the one at ${contact.url} is not the one that last started there`);
+/** Secrets differ also in their checks, which JSON represents by their ids. */
+const isSame = (a: object, b: object): boolean => JSON.stringify(a) === JSON.stringify(b);
 
-  const { peerId, startedMs, genesisHash } = await reader.call('node_info').catch((error: unknown) => {
-    // The folder's own node never refuses the read key that is in the folder now.
-    const { token: sent } = contact.credentials.read;
-    const isCurrent = sent !== undefined && sent === loadReadKey(dataFolder(folder.dataDir).readKey);
-    throw hasCode(error, 'RPC_UNAUTHORISED') && isCurrent ? explainStranger() : error;
-  });
-  if (peerId !== contact.peerId || startedMs !== contact.startedMs) throw explainStranger();
+async function checkNode(folder: Folder, contact: Contact, client: RpcClient): Promise<void> {
+  // A killed node leaves its address behind. Another node on that port answers a client that has no secret to guard.
+  const { peerId, startedMs, genesisHash } = await client.call('node_info');
+  if (peerId !== contact.peerId || startedMs !== contact.startedMs) {
+    throw explainAbsence(
+      folder.dataDir,
+      `: the one at ${contact.url} is not the one that last started there`,
+    );
+  }
 
   // A write that was meant for one chain must not be signed on another.
   folder.genesisHash ??= genesisHash;
@@ -89,27 +91,22 @@ async function checkNode(folder: Folder, contact: Contact, reader: RpcClient): P
 }
 
 function openSession(folder: Folder, contact: Contact, purpose: Purpose): Session {
-  const open = (use: Purpose): RpcClient =>
-    createRpcClient({ ...folder.options, url: contact.url, ...contact.credentials[use] });
-  const probe = open('read');
-  const client = open(purpose);
+  const client = createRpcClient({ ...folder.options, url: contact.url, ...contact.credentials[purpose] });
 
   let isOpen = true;
   const close = (): void => {
     isOpen = false;
-    probe.close();
     client.close();
   };
 
-  // The token goes only to a node that has passed the check.
-  const checked = checkNode(folder, contact, probe);
-  checked.then(probe.close, close);
+  const checked = checkNode(folder, contact, client);
+  checked.catch(close);
 
   // A new read key must not end the writes and subscriptions that use the token.
   const identify = ({ credentials, ...start }: Contact): object => ({ ...start, ...credentials[purpose] });
 
   return {
-    serves: (latest) => isOpen && isDeepStrictEqual(identify(latest), identify(contact)),
+    serves: (latest) => isOpen && isSame(identify(latest), identify(contact)),
     async send(request) {
       await checked;
       if (!isOpen) throw connectionError('ECONNRESET', contact.url);
@@ -135,11 +132,11 @@ function createFolderClient(folder: Folder, purpose: Purpose): RpcClient {
     try {
       return await connect(contact).send(request);
     } catch (error) {
-      // The node restarted after the folder was read. It refuses a token before it runs the method, so nothing runs twice.
-      if (!hasCode(error, 'RPC_UNAUTHORISED')) throw error;
+      // The node restarted after the folder was read. Either refusal comes before the method runs, so nothing runs twice.
+      if (!isUnproven(error) && !hasCode(error, 'RPC_UNAUTHORISED')) throw error;
 
       const latest = readContact(folder);
-      if (isDeepStrictEqual(latest.credentials, contact.credentials)) throw error;
+      if (isSame(latest.credentials, contact.credentials)) throw error;
       return connect(latest).send(request);
     }
   };

@@ -1,5 +1,7 @@
 /** RPC calls for the checks of a run, during which nodes may be slow or restarting. */
+
 import pRetry, { type RetryContext } from 'p-retry';
+import type { Secret } from '../../node/daemon/rpc/client-guard.ts';
 import { callOf, type RpcCall } from '../../node/daemon/rpc/client-pool.ts';
 import { mapPool } from '../../node/daemon/rpc/concurrency.ts';
 import { hasCode, ignoreCodes, WattmeshError } from '../../node/platform/util/errors.ts';
@@ -11,7 +13,7 @@ export interface Patience {
   restartLimitMs?: number | undefined;
 }
 
-export type CallAt = (url: string, token?: string) => RpcCall;
+export type CallAt = (url: string, token?: Secret) => RpcCall;
 
 /** Nodes that are asked at once. */
 const PARALLEL_NODES = 16;

@@ -16,7 +16,7 @@ import { build, type Daemon, launchWattmesh, startDaemon, wattmesh } from '../te
 import { editGenesis } from '../testing/edit-genesis.ts';
 import { removeNetworkFolder } from '../testing/network-folder.ts';
 
-const OPEN_METHODS = ['rpc.discover', 'rpc_methods', 'web3_clientVersion'];
+const OPEN_METHODS = ['rpc.discover', 'rpc_methods', 'rpc_proveToken', 'web3_clientVersion'];
 /** The home's own purchase price and the limit of its sealed order, in any unit. */
 const SECRETS = /\b(0\.4173|417300|0\.5291|529100)\b/;
 
@@ -95,7 +95,8 @@ it('answers only the open methods, topics and paths without a key, and closes it
 
   expect(listAdmitted(await callAll(post({})))).toEqual(OPEN_METHODS);
   expect(listAdmitted(await callAll(socket.call))).toEqual(OPEN_METHODS);
-  for (const name of OPEN_METHODS) expect(await post({})(name)).toHaveProperty('result');
+  for (const name of OPEN_METHODS.filter((open) => open !== 'rpc_proveToken'))
+    expect(await post({})(name)).toHaveProperty('result');
   for (const params of [...TOPICS.map((topic) => [topic]), ['newBlock', 0]])
     expect((await socket.call('sub_subscribe', params)).error.data.reason).toBe('RPC_UNAUTHORISED');
 

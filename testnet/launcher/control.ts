@@ -6,7 +6,8 @@ import { mapPool } from '../../node/daemon/rpc/concurrency.ts';
 import { listStopped } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { METERS, nodeFolder, processFolder } from '../../node/inputs/community/folder.ts';
 import { type ManifestNode, portsOf } from '../../node/inputs/community/manifest.ts';
-import { readRunningFile, readToken } from '../../node/inputs/config/running-file.ts';
+import { readGuardedToken } from '../../node/inputs/config/folder-secrets.ts';
+import { readRunningFile } from '../../node/inputs/config/running-file.ts';
 import { requireFolder } from '../../node/platform/files/folder-watch.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { holdPorts, isPortFree } from '../setup/ports.ts';
@@ -80,7 +81,7 @@ export function adminCall(testnet: Testnet, name: string): RpcCall {
   const root = nodeFolder(testnet.dir, name);
   const running = readRunningFile(root);
   if (running === null || !runningNodes(testnet.dir, testnet.manifest).has(name)) throw notRunningError(name);
-  return callOf({ url: running.url, token: readToken(root) });
+  return callOf({ url: running.url, token: readGuardedToken(root) });
 }
 
 /** Shuts down a node that shares its process; the other nodes keep running. */
@@ -90,7 +91,7 @@ async function stopSharedNode(testnet: Testnet, name: string): Promise<ProcessRe
   const running = readRunningFile(root);
   if (record === null || running === null) throw notRunningError(name);
 
-  await callOf({ url: running.url, token: readToken(root) })('node_shutdown', {});
+  await callOf({ url: running.url, token: readGuardedToken(root) })('node_shutdown', {});
 
   const ports = portsOf(requireNode(testnet, name));
   const arePortsFree = async () => {

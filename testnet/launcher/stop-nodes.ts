@@ -2,7 +2,8 @@
 
 import { callOf } from '../../node/daemon/rpc/client-pool.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
-import { readRunningFile, readToken } from '../../node/inputs/config/running-file.ts';
+import { readGuardedToken } from '../../node/inputs/config/folder-secrets.ts';
+import { readRunningFile } from '../../node/inputs/config/running-file.ts';
 import { hasCode } from '../../node/platform/util/errors.ts';
 import { type ProcessRecord, type StopResult, stopProcesses, waitForExit } from './processes.ts';
 
@@ -12,7 +13,7 @@ export async function requestShutdown(root: string, { pid }: ProcessRecord): Pro
   if (running?.pid !== pid) return false;
 
   try {
-    await callOf({ url: running.url, token: readToken(root) })('node_shutdown', {});
+    await callOf({ url: running.url, token: readGuardedToken(root) })('node_shutdown', {});
     return true;
   } catch (error) {
     if (hasCode(error, 'NODE_UNREACHABLE', 'RPC_UNAUTHORISED')) return false;

@@ -2,7 +2,7 @@
 import { formatResume } from '../../node/daemon/testnet-support/paced-file.ts';
 import { listStopped } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
-import { readToken } from '../../node/inputs/config/running-file.ts';
+import { type FolderSecret, readGuardedToken } from '../../node/inputs/config/folder-secrets.ts';
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import type { StartOptions } from '../launcher/launcher.ts';
 import { runningNodes, type Testnet } from '../launcher/state.ts';
@@ -23,8 +23,8 @@ export function listAddresses({ manifest }: Testnet): NodeAddress[] {
   }));
 }
 
-export function readNodeToken({ dir }: Testnet, name: string): string | null {
-  return readToken(nodeFolder(dir, name));
+export function readNodeToken({ dir }: Testnet, name: string): FolderSecret | null {
+  return readGuardedToken(nodeFolder(dir, name));
 }
 
 /** The nodes whose process runs and is not paused. */

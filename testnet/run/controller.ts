@@ -1,5 +1,7 @@
 /** Asks a testnet's homes what their controller did. */
+
 import { basename } from 'node:path';
+import type { Secret } from '../../node/daemon/rpc/client-guard.ts';
 import { callOf } from '../../node/daemon/rpc/client-pool.ts';
 import { isControlled } from '../../node/inputs/community/controller-choice.ts';
 import { isMinerOnly } from '../../node/inputs/community/manifest.ts';
@@ -9,7 +11,7 @@ import { ignoreFailure, mapNodes } from '../checks/patient-call.ts';
 import type { Watch } from './watch.ts';
 
 interface ControlledRun extends Pick<Watch, 'testnet' | 'addresses' | 'measureController'> {
-  readToken?: (name: string) => string | null;
+  readToken?: (name: string) => Secret | null;
 }
 
 const ANSWER_LIMIT_MS = 60_000;

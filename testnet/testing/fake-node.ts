@@ -21,6 +21,7 @@ setInterval(() => existsSync(process.argv[1]) || process.exit(0), 1000);
  * SIGTERM), `answers.json` (results by method).
  */
 const PROGRAM = `${PRELUDE}
+import { createHmac } from 'node:crypto';
 import { createServer } from 'node:http';
 
 const NEEDS_TOKEN = /^(dev_|mining_start|mining_stop|node_shutdown)/;
@@ -59,6 +60,10 @@ function serve(root) {
 
   const server = createServer((request, response) => {
     const answer = ({ id, method, params }) => {
+      if (method === 'rpc_proveToken') {
+        const proof = createHmac('sha256', token).update('wattmesh-token-proof:' + params.nonce).digest('hex');
+        return { jsonrpc: '2.0', id, result: { proof } };
+      }
       if (NEEDS_TOKEN.test(method) && request.headers.authorization !== 'Bearer ' + token) {
         return { jsonrpc: '2.0', id, error: { message: 'wrong token', data: { reason: 'RPC_UNAUTHORISED' } } };
       }
@@ -88,7 +93,7 @@ function serve(root) {
     if (config.roles.includes('miner') && !args.includes('mining.enabled=false')) log(30, 'mining');
 
     writeFileSync(path('token'), token);
-    writeFileSync(path('running.json'), JSON.stringify({ url, p2p, pid: process.pid, startedMs: Date.now(), peerId }));
+    writeFileSync(path('running.json'), JSON.stringify({ url, p2p, pid: process.pid, startedMs: Date.now(), peerId, provesToken: true }));
   });
 }
 

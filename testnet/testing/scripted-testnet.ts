@@ -3,6 +3,7 @@ import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished, vi } from 'vitest';
+import { revealSecret } from '../../node/daemon/rpc/client-guard.ts';
 import * as clientPool from '../../node/daemon/rpc/client-pool.ts';
 import { METERS, manifestPath } from '../../node/inputs/community/folder.ts';
 import { createManifest, type Manifest } from '../../node/inputs/community/manifest.ts';
@@ -86,7 +87,7 @@ function answerCalls({ addresses, nodes }: Pick<ScriptedTestnet, 'addresses' | '
       if (node.isSilent) throw new WattmeshError({ code: 'NODE_UNREACHABLE', message: 'silent', remedy: '' });
 
       const answer = node.answers[method] ?? listAnswers(node)[method]!;
-      return answer(params as never, token) as never;
+      return answer(params as never, token && revealSecret(token)) as never;
     });
   onTestFinished(() => spy.mockRestore());
 }

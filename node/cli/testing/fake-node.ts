@@ -1,6 +1,7 @@
 /** Replaces the RPC client by one that records requests and opens no socket. Use it inside `enterSandbox`. */
 import { vi } from 'vitest';
 import type { BatchCall, RpcClient } from '../../daemon/rpc/client.ts';
+import { revealSecret } from '../../daemon/rpc/client-guard.ts';
 import * as pool from '../../daemon/rpc/client-pool.ts';
 import { findMethod, type MethodName, type Result } from '../../daemon/rpc/schema/methods.ts';
 import { readRunningFile } from '../../inputs/config/running-file.ts';
@@ -33,7 +34,7 @@ export function failWith(code: WattmeshError['code']): WattmeshError {
 /** Makes `dir` the folder of a running node. Its token and its peer id are `dir`, too. */
 export function markRunning(dir: string, url = NODE_URL): void {
   writeFiles({
-    [`${dir}/running.json`]: { url, p2p: [], pid: process.pid, startedMs: 0, peerId: dir },
+    [`${dir}/running.json`]: { url, p2p: [], pid: process.pid, startedMs: 0, peerId: dir, provesToken: true },
     [`${dir}/token`]: `${dir}\n`,
   });
 }
@@ -43,19 +44,28 @@ export async function runWithNodes(typed: string, answers: Answers = {}) {
   const calls: [method: string, params: unknown][] = [];
   const targets: pool.RpcTarget[] = [];
 
+  const answer = (method: MethodName, params: unknown, url: string): unknown => {
+    const given = { node_info: LOCALE, ...answers }[method];
+    const result = typeof given === 'function' ? given(params, url) : given;
+    if (result instanceof Error) throw result;
+
+    const example = findMethod(method)!.example().result as object;
+    return Array.isArray(example) ? (result ?? example) : { ...example, ...result };
+  };
+
   vi.spyOn(pool, 'clientOf').mockImplementation((target) => {
     const call = async (method: MethodName, params: unknown = {}): Promise<unknown> => {
+      // A listener knows every token, unless its answer to `rpc_proveToken` is an error.
+      const { url, token } = target;
+      const knows = async () => answer('rpc_proveToken', {}, url) !== undefined;
+      if (typeof token === 'object') await token?.check({ url, knows });
+
       if (!LABEL_METHODS.includes(method)) {
         calls.push([method, JSON.parse(JSON.stringify(params))]);
-        targets.push(target);
+        targets.push(token ? { ...target, token: revealSecret(token) } : target);
       }
 
-      const given = { node_info: LOCALE, ...answers }[method];
-      const answer = typeof given === 'function' ? given(params, target.url) : given;
-      if (answer instanceof Error) throw answer;
-
-      const example = findMethod(method)!.example().result as object;
-      return Array.isArray(example) ? (answer ?? example) : { ...example, ...answer };
+      return answer(method, params, url);
     };
 
     const settle = ({ method, params }: BatchCall) =>
@@ -65,7 +75,7 @@ export async function runWithNodes(typed: string, answers: Answers = {}) {
       );
     const batch = (asked: BatchCall[]) => Promise.all(asked.map(settle));
 
-    return { call, callAny: call, batch } as unknown as RpcClient;
+    return { call, callAny: call, batch, close() {} } as unknown as RpcClient;
   });
 
   vi.spyOn(folderClient, 'openFolder').mockImplementation(

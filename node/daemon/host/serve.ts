@@ -79,9 +79,13 @@ function recordSolar({ access, folder, log }: ServeOptions): (() => void) | unde
 }
 
 function writeRunningFile({ access, folder }: ServeOptions, running: RunningFile): void {
-  // Outside a local testnet the folder may be a container's volume, which looks like a copy from the host.
-  const identity = access.config.lab === null ? undefined : identifyFolder(folder.root);
-  writeFileAtomic(folder.running, `${JSON.stringify({ ...running, host: hostname(), folder: identity })}\n`);
+  const origin = identifyFolder(folder.root);
+  // Outside a local testnet the folder may be a container's volume, which the stricter `folder` would take for a copy.
+  const record = { ...running, host: hostname(), provesToken: true, origin };
+  writeFileAtomic(
+    folder.running,
+    `${JSON.stringify({ ...record, folder: access.config.lab ? origin : undefined })}\n`,
+  );
 }
 
 /** Tells commands, the log and the terminal where the node listens. */

@@ -140,6 +140,14 @@ export function connectionError(code: string, url: string, cause?: unknown): Wat
   });
 }
 
+/** Names the failure of a connection, unless it has its own error already. */
+export function asConnectionError(error: unknown, url: string): WattmeshError {
+  if (error instanceof WattmeshError) return error;
+
+  const { code, message } = error as NodeJS.ErrnoException;
+  return connectionError(code ?? message, url, error);
+}
+
 /** Rewords the failure of signing calls that were sent, and not answered. The code stays. */
 export function explainUnknownOutcome(
   error: WattmeshError,

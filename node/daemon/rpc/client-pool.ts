@@ -1,5 +1,6 @@
 /** A pool of keep-alive clients, one per node. */
 import { createRpcClient, type RpcClient } from './client.ts';
+import type { Secret } from './client-guard.ts';
 
 export type RpcCall = RpcClient['call'];
 
@@ -7,7 +8,7 @@ export interface RpcTarget {
   /** `http://HOST:PORT` */
   url: string;
   /** For methods that write. */
-  token?: string | null;
+  token?: Secret | null;
   timeoutMs?: number;
 }
 
@@ -22,7 +23,7 @@ export function clientOf(target: RpcTarget): RpcClient {
 
   let client = clients.get(key);
   if (client === undefined) {
-    client = createRpcClient({ url: target.url, timeoutMs, ...(token === undefined ? {} : { token }) });
+    client = createRpcClient({ url: target.url, timeoutMs, token });
     clients.set(key, client);
   }
 

@@ -1,10 +1,11 @@
 /** A typed RPC client, derived from the same method table as the server. */
 
-import { Agent, request as httpRequest } from 'node:http';
-import { request as httpsRequest, Agent as TlsAgent } from 'node:https';
+import { type Agent, request as httpRequest } from 'node:http';
+import { request as httpsRequest } from 'node:https';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import {
   answerOf,
+  asConnectionError,
   type CallOutcome,
   connectionError,
   explainMissingMethod,
@@ -13,12 +14,14 @@ import {
   RETRY,
   readJson,
 } from './client-errors.ts';
+import { createAgent, revealSecret, type Secret, usesTls } from './client-guard.ts';
 import {
   type ClientSocket,
   type ConnectionOptions,
   connectSocket,
   type SubscriptionHandle,
 } from './client-socket.ts';
+import { createSemaphore, type Semaphore } from './concurrency.ts';
 import type { MethodName, ParamsInput, Result } from './schema/methods.ts';
 import type { SubscriptionEvent, Topic } from './schema/rpc.ts';
 import { SIGNING_METHODS } from './signing-methods.ts';
@@ -61,8 +64,8 @@ export interface RpcClientOptions {
   login?: string | undefined;
   /** PEM certificates to trust in place of the usual authorities. */
   ca?: string | undefined;
-  /** Contents of the token file, for methods that need it. */
-  token?: string | undefined;
+  /** The token or the read key, for methods that need it. */
+  token?: Secret | undefined;
   /** Time from sending a request to the end of its response; default 30 000. */
   timeoutMs?: number | undefined;
 }
@@ -75,7 +78,8 @@ interface Call {
 }
 
 interface Delivery extends ConnectionOptions {
-  agent: Agent | false;
+  /** Opens a new connection for each request. */
+  retryAgent: Agent;
   /** The request's calls that the node signs. */
   writes: readonly Call[];
 }
@@ -85,10 +89,9 @@ const MAX_SOCKETS = 16;
 const HTTP_REQUEST_TIMEOUT = 408;
 const HTTP_SERVER_ERROR = 500;
 
-const usesTls = (url: string): boolean => /^https:/i.test(url);
-
 /** A proxy's login takes the `Authorization` header from the token. */
-function listCredentials({ login, token }: RpcClientOptions): Record<string, string> {
+function listCredentials(login: string | undefined, secret?: Secret): Record<string, string> {
+  const token = secret === undefined ? undefined : revealSecret(secret);
   if (login === undefined) return token === undefined ? {} : { authorization: `Bearer ${token.trim()}` };
 
   const authorization = `Basic ${Buffer.from(login).toString('base64')}`;
@@ -96,21 +99,31 @@ function listCredentials({ login, token }: RpcClientOptions): Record<string, str
 }
 
 export function createRpcClient(options: RpcClientOptions): RpcClient {
-  const Pool = usesTls(options.url) ? TlsAgent : Agent;
-  const agent = new Pool({ keepAlive: true, maxSockets: MAX_SOCKETS });
+  const { url, ca, login, token, timeoutMs = DEFAULT_TIMEOUT_MS } = options;
+  const line = { url, token, timeoutMs, openHeaders: listCredentials(login) };
+  const target = {
+    url,
+    ca,
+    timeoutMs,
+    headers: listCredentials(login, token),
+    retryAgent: createAgent(line),
+  };
+  const openPool = (keepAlive: boolean) => ({
+    agent: createAgent(line, { keepAlive, maxSockets: MAX_SOCKETS }),
+    turns: createSemaphore(MAX_SOCKETS),
+  });
+  const reads = openPool(true);
   // A stale connection fails just like one that broke after the node read the request, so each write opens its own.
-  const writeAgent = new Pool({ keepAlive: false, maxSockets: MAX_SOCKETS });
-  const timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS;
-  const target = { url: options.url, ca: options.ca, headers: listCredentials(options) };
+  const writes = openPool(false);
   let nextId = 1;
   let socket: Promise<ClientSocket> | null = null;
 
   const post = (body: Call | Call[]): Promise<unknown> => {
-    const writes = [body].flat().filter(({ method }) => SIGNING_METHODS.has(method));
-    return send(
-      { ...target, agent: writes.length > 0 ? writeAgent : agent, timeoutMs, writes },
-      JSON.stringify(body),
-    );
+    const signed = [body].flat().filter(({ method }) => SIGNING_METHODS.has(method));
+    const { agent, turns } = signed.length > 0 ? writes : reads;
+    const delivery = { ...target, agent, writes: signed };
+    const text = JSON.stringify(body);
+    return typeof token === 'object' ? sendInTurn(turns, delivery, text) : send(delivery, text);
   };
 
   const ask = async (method: string, params?: unknown): Promise<CallOutcome<unknown>> =>
@@ -125,7 +138,7 @@ export function createRpcClient(options: RpcClientOptions): RpcClient {
   };
 
   const openSocket = (): Promise<ClientSocket> => {
-    const opening = connectSocket({ ...target, timeoutMs });
+    const opening = connectSocket({ ...target, agent: target.retryAgent });
     const forget = (): void => {
       if (socket === opening) socket = null;
     };
@@ -163,8 +176,8 @@ export function createRpcClient(options: RpcClientOptions): RpcClient {
       return (await socket).subscribe({ topic, ...given }, onEvent as (event: SubscriptionEvent) => void);
     },
     close() {
-      agent.destroy();
-      writeAgent.destroy();
+      reads.agent.destroy();
+      writes.agent.destroy();
       void socket?.then(
         (opened) => opened.close(),
         () => undefined,
@@ -172,6 +185,20 @@ export function createRpcClient(options: RpcClientOptions): RpcClient {
       socket = null;
     },
   };
+}
+
+/** Waits for a place first, within the same time limit. */
+async function sendInTurn(turns: Semaphore, delivery: Delivery, text: string): Promise<unknown> {
+  const endMs = performance.now() + delivery.timeoutMs;
+  await turns.acquire();
+
+  try {
+    const timeoutMs = endMs - performance.now();
+    if (timeoutMs <= 0) throw connectionError('ETIMEDOUT', delivery.url);
+    return await send({ ...delivery, timeoutMs }, text);
+  } finally {
+    turns.release();
+  }
 }
 
 async function send(delivery: Delivery, text: string): Promise<unknown> {
@@ -182,7 +209,7 @@ async function send(delivery: Delivery, text: string): Promise<unknown> {
   while (response === RETRY) {
     const leftMs = endMs - performance.now();
     if (leftMs <= 0) throw connectionError('ETIMEDOUT', delivery.url);
-    response = await exchange({ ...delivery, agent: false, timeoutMs: leftMs }, text);
+    response = await exchange({ ...delivery, agent: delivery.retryAgent, timeoutMs: leftMs }, text);
   }
 
   return response;
@@ -216,13 +243,15 @@ function exchange({ url, ca, agent, headers, timeoutMs, writes }: Delivery, text
       reject(connectionError('ETIMEDOUT', url));
       request.destroy();
     }, timeoutMs);
-    const fail = (error: NodeJS.ErrnoException, mayRetry: boolean): void => {
-      clearTimeout(timer);
-      if (mayRetry && request.reusedSocket && error.code === 'ECONNRESET') resolve(RETRY);
-      else reject(connectionError(error.code ?? error.message, url, error));
-    };
 
-    request.on('error', (error) => fail(error, !isWrite));
+    request.on('error', (error: NodeJS.ErrnoException) => {
+      clearTimeout(timer);
+
+      // The check of a new connection may meet a stalled node too.
+      const isStalled = error instanceof WattmeshError && error.details.status === HTTP_REQUEST_TIMEOUT;
+      if (isStalled || (!isWrite && request.reusedSocket && error.code === 'ECONNRESET')) resolve(RETRY);
+      else reject(asConnectionError(error, url));
+    });
     request.on('response', (response) => {
       // A node that was stalled for seconds finds the request's time limit passed before it reads the socket.
       if (response.statusCode === HTTP_REQUEST_TIMEOUT) {
@@ -243,8 +272,7 @@ function exchange({ url, ca, agent, headers, timeoutMs, writes }: Delivery, text
         },
         (error: unknown) => {
           clearTimeout(timer);
-          if (error instanceof WattmeshError) reject(error);
-          else fail(error as NodeJS.ErrnoException, false);
+          reject(asConnectionError(error, url));
         },
       );
     });

@@ -4,10 +4,13 @@ import { readFile, rm } from 'node:fs/promises';
 import { writeFileAtomic } from '../../platform/files/atomic-write.ts';
 import { checkFolder } from '../../platform/files/folder-watch.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
+import { computeProof } from './token-proof.ts';
 
 export interface Token {
   /** Compares a value with the token in constant time. */
   matches(given: string): boolean;
+  /** Shows that this is the token, without revealing it. */
+  prove(nonce: string): string;
   /** Writes the file atomically with mode 0600. Throws `RPC_TOKEN_FILE`. */
   publish(): Promise<void>;
   /** Removes the file unless another process has replaced it. */
@@ -22,6 +25,7 @@ export function createToken(path: string, kept: string | null = null): Token {
 
   return {
     matches: (given) => isSameSecret(given, text),
+    prove: (nonce) => computeProof(text, nonce),
     publish: async () => writeSecret(path, text),
     async withdraw() {
       // A copy that has replaced the folder holds the same token.

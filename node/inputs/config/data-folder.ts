@@ -32,7 +32,7 @@ export function dataFolder(root: string) {
     running: join(root, 'running.json'),
     /** The addresses and bans that `peers add` and `peers ban` have set. */
     peers: join(root, 'peers.json'),
-    /** Asks a node without JSON-RPC to end its start; exists only while `wattmesh stop` runs. */
+    /** Asks a node that JSON-RPC does not reach to stop; exists only while `wattmesh stop` runs. */
     stopRequest: join(root, 'stop-request'),
     /** The ports that the node has chosen in place of 0. */
     ports: join(root, 'ports.json'),

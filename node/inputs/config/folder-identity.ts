@@ -1,14 +1,23 @@
 /** Tells a folder from its copies, so that a copy does not take the original's processes for its own. */
-import { realpathSync, statSync } from 'node:fs';
+import { existsSync, realpathSync, statSync } from 'node:fs';
 import * as z from 'zod';
 
-const FolderIdentity = z.object({ path: z.string(), inode: z.string() });
+export const FolderIdentity = z.object({ path: z.string(), inode: z.string() });
 const Stamped = z.object({ folder: FolderIdentity.optional() });
 
 /** A renamed folder keeps its inode. The path serves on file systems whose inodes change. */
 export function identifyFolder(dir: string): z.infer<typeof FolderIdentity> {
   const { dev, ino } = statSync(dir, { bigint: true });
   return { path: realpathSync(dir), inode: `${dev}:${ino}` };
+}
+
+/**
+ * Whether `dir` is a copy of `original`, which must still be in its place. A container's volume has another path on
+ * the host, and perhaps another inode, but the host has no such original.
+ */
+export function isCopyOf(original: z.infer<typeof FolderIdentity>, dir: string): boolean {
+  if (identifyFolder(dir).inode === original.inode) return false;
+  return existsSync(original.path) && identifyFolder(original.path).inode === original.inode;
 }
 
 /** Whether the record's `folder` field identifies another folder. Records of version 0.3 and earlier have none. */

@@ -31,13 +31,12 @@ export async function setMark(root: string, mark: Mark): Promise<boolean> {
   return release !== null;
 }
 
-/** False if this process has not set the mark. */
-export async function clearMark(root: string, mark: Mark): Promise<boolean> {
+/** Does nothing if this process has not set the mark. */
+export async function clearMark(root: string, mark: Mark): Promise<void> {
   const key = `${mark} ${resolve(root)}`;
   const release = ownMarks.get(key);
   ownMarks.delete(key);
   await release?.();
-  return release !== undefined;
 }
 
 export async function hasMark(root: string, mark: Mark): Promise<boolean> {
@@ -46,8 +45,9 @@ export async function hasMark(root: string, mark: Mark): Promise<boolean> {
 
 /** Runs `work`, which may take as long as a person does, while no command waits for the start. */
 export async function pauseStart<T>(root: string, work: () => Promise<T>): Promise<T> {
-  const wasMarked = await clearMark(root, 'starting');
+  await clearMark(root, 'starting');
   const result = await work();
-  if (wasMarked) await setMark(root, 'starting');
+  // `start --detach` held the mark before the pause, and has returned since.
+  await setMark(root, 'starting');
   return result;
 }

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import * as z from 'zod';
 import { dataFolder } from './data-folder.ts';
-import { isCopiedRecord } from './folder-identity.ts';
+import { FolderIdentity, isCopiedRecord, isCopyOf } from './folder-identity.ts';
 
 const RunningFile = z.object({
   /** `http://127.0.0.1:PORT` */
@@ -15,20 +15,35 @@ const RunningFile = z.object({
   host: z.string().optional(),
   startedMs: z.int(),
   peerId: z.string(),
+  /** The node answers `rpc_proveToken`, and always looks for a stop request. Absent up to 0.12.0, like `origin`. */
+  provesToken: z.boolean().optional(),
+  /** The data folder as the node sees it. */
+  origin: FolderIdentity.optional(),
 });
 export type RunningFile = z.infer<typeof RunningFile>;
 
-/** Null if the file is missing, invalid or copied from a testnet's node. A killed node leaves a stale file behind. */
+/** Null if the file is missing, invalid or copied from another folder. A killed node leaves a stale file behind. */
 export function readRunningFile(root: string): RunningFile | null {
   try {
     const record: unknown = JSON.parse(readFileSync(dataFolder(root).running, 'utf8'));
-    return isCopiedRecord(record, root) ? null : RunningFile.parse(record);
+    const running = RunningFile.parse(record);
+    const isCopy = isCopiedRecord(record, root) || (running.origin && isCopyOf(running.origin, root));
+    return isCopy ? null : running;
   } catch {
     return null;
   }
 }
 
-/** The RPC write token of the node in a data folder; null if it cannot be read. */
+/** Whether a process of this computer has the recorded id. */
+export function isProcessAlive({ pid }: RunningFile): boolean {
+  try {
+    return process.kill(pid, 0);
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'EPERM';
+  }
+}
+
+/** The RPC write token of the node in a data folder; null if it cannot be read. To send it, use `readGuardedToken`. */
 export function readToken(root: string): string | null {
   try {
     return readFileSync(dataFolder(root).token, 'utf8').trim();

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { copyFileSync, mkdirSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { resolve } from 'node:path';
-import { beforeEach, expect, it, onTestFinished } from 'vitest';
+import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { replaceReadKey } from '../../../daemon/rpc/read-key.ts';
 import { SAMPLE_SUMMARY } from '../../../daemon/rpc/schema/samples.ts';
 import { exampleHandlers, startTestServer } from '../../../daemon/rpc/testing/server.ts';
@@ -21,7 +21,7 @@ beforeEach(() => {
   blocks = [{ ...SAMPLE_SUMMARY, height: 0, hash: 'b0' }];
 });
 
-async function startNode() {
+async function startNode({ dir = 'home', ...options } = {}) {
   const identity = { peerId: 'peer', startedMs: ++starts };
   const handlers = exampleHandlers({
     node_info: () => ({ ...identity, genesisHash: 'b0' }),
@@ -32,9 +32,17 @@ async function startNode() {
     }),
   });
 
-  const tokenPath = resolve('home/token');
-  const node = await startTestServer({ handlers, tokenPath, privateReads: 'all', checkResults: false });
-  writeFiles({ 'home/running.json': { ...identity, url: node.url, p2p: [], pid: process.pid } });
+  const tokenPath = resolve(dir, 'token');
+  const node = await startTestServer({
+    handlers,
+    tokenPath,
+    privateReads: 'all',
+    checkResults: false,
+    ...options,
+  });
+  writeFiles({
+    [`${dir}/running.json`]: { ...identity, url: node.url, p2p: [], pid: process.pid, provesToken: true },
+  });
   return node;
 }
 
@@ -69,6 +77,21 @@ it('goes on with a new key and on a new port, and never calls the old one', asyn
 
   const { code, lines } = await command;
   expect([code, lines.map((line) => JSON.parse(line).height), calls]).toEqual([0, [1, 2], 0]);
+});
+
+it('stays with the address of --rpc when the node of another folder takes it', async () => {
+  vi.stubEnv('WATTMESH_DATA_DIR', 'home');
+  const first = await startNode();
+  const command = runTyped(`chain blocks --follow --json --rpc ${first.url}`);
+  await hasPrinted(process.stderr, 'following');
+
+  await first.server.stop();
+  mkdirSync('saved');
+  mine(await startNode({ dir: 'saved', port: first.port, privateReads: 'none' }));
+  await hasPrinted(process.stdout, '"hash":"b1"');
+  interrupt('the test');
+
+  expect(await command).toMatchObject({ code: 0 });
 });
 
 it("ends with the node's error when the key that it was given is replaced", async () => {

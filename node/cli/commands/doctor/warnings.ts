@@ -5,7 +5,7 @@ import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import type { Warning } from '../../../daemon/rpc/schema/warnings.ts';
 import { folderReport } from '../../../daemon/warnings/folder.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
-import { readToken } from '../../../inputs/config/running-file.ts';
+import { readGuardedToken } from '../../../inputs/config/folder-secrets.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { type Finding, finding, type Place } from './checks.ts';
 import { checkClock } from './clock.ts';
@@ -89,7 +89,7 @@ export async function checkWarnings(place: Place, url: string | null, nowMs: num
   try {
     if (url === null) return [unmeasured, ...ofStoppedNode(place)];
 
-    const token = readToken(place.dataDir);
+    const token = readGuardedToken(place.dataDir);
     const health = await clientOf({ url, token, timeoutMs: TIMEOUT_MS }).call('node_health');
     return [
       checkClock(nowMs, health),

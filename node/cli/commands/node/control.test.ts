@@ -1,5 +1,5 @@
 /** `stop`, `logs` and `log-level`, and the wait for a start. This process stands in for the node's. */
-import { cpSync, existsSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -67,16 +67,23 @@ describe('stop', () => {
     expect(existsSync('home/stop-request')).toBe(false);
   });
 
-  it('does not stop the original of a copied folder', async () => {
-    writeFiles({ 'copy/node.json': {} });
+  it("asks by a file if the folder's token is not the node's", async () => {
     markRunning('home');
-    cpSync('home/running.json', 'copy/running.json');
+    await setMark('home', 'held');
+    const stopping = runWithNodes('stop --data-dir home', { rpc_proveToken: failWith('RPC_ERROR') });
 
-    const node_info = { dataDir: resolve('home'), peerId: 'home' };
-    expect(await runWithNodes('stop --data-dir copy', { node_info })).toMatchObject({
-      out: `No node is running in ${resolve('copy')}.\n`,
-      calls: [],
-    });
+    await expect.poll(() => existsSync('home/stop-request')).toBe(true);
+    await clearMark('home', 'held');
+    expect(await stopping).toMatchObject({ code: 0, calls: [] });
+  });
+
+  it("asks a container's node by a file if its port is not published", async () => {
+    markRunning('home');
+    const stopping = runWithNodes('stop --data-dir home', { node_info: failWith('NODE_UNREACHABLE') });
+
+    await expect.poll(() => existsSync('home/stop-request')).toBe(true);
+    for (const name of ['stop-request', 'running.json']) rmSync(`home/${name}`);
+    expect(await stopping).toMatchObject({ code: 0, out: expect.stringContaining('has stopped answering') });
   });
 
   it.each([

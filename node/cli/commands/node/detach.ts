@@ -5,6 +5,7 @@ import { existsSync } from 'node:fs';
 import { isKeystoreFile } from '../../../daemon/setup/keys/keys-file.ts';
 import { findPassword } from '../../../daemon/setup/keys/password.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
+import { clearMark, setMark } from '../../../inputs/config/folder-marks.ts';
 import { readNodeConfig } from '../../../inputs/config/layers.ts';
 import { END_OF_START } from '../../../platform/files/launch-gate.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
@@ -32,6 +33,8 @@ export async function startDetached(
   const password = await readOwnPassword(dataDir, settings);
   const passwordWords = password === null ? [] : ['--set', 'keysPasswordFile=/dev/fd/0'];
 
+  // The daemon takes a moment to load, in which `stop` and other commands must not find the folder free.
+  await setMark(dataDir, 'starting');
   const child = spawn(process.execPath, [...words, ...passwordWords, '--detached'], {
     detached: true,
     windowsHide: true,
@@ -53,7 +56,7 @@ export async function startDetached(
     await exit;
     signal.throwIfAborted();
     return false;
-  });
+  }).finally(() => clearMark(dataDir, 'starting'));
 
   const here = `--data-dir ${shellWord(dataDir)}`;
   if (hasStarted) {

@@ -16,7 +16,7 @@ async function runStatus(isTerminal, options = '') {
   });
   const key = replaceReadKey(readKeyPath);
   writeFiles({
-    'home/running.json': { url, p2p: [], pid: process.pid, startedMs: 0, peerId: 'peer' },
+    'home/running.json': { url, p2p: [], pid: process.pid, startedMs: 0, peerId: 'peer', provesToken: true },
     'other-key': 'f'.repeat(32),
   });
 

@@ -7,18 +7,20 @@ import { clientOf } from '../../../daemon/rpc/client-pool.ts';
 import { writeAsOwner } from '../../../daemon/setup/as-owner.ts';
 import { findOwningTestnet } from '../../../inputs/community/folder.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
-import { identifyFolder } from '../../../inputs/config/folder-identity.ts';
 import { hasMark } from '../../../inputs/config/folder-marks.ts';
-import { type RunningFile, readRunningFile, readToken } from '../../../inputs/config/running-file.ts';
+import { readGuardedToken } from '../../../inputs/config/folder-secrets.ts';
+import { isProcessAlive, type RunningFile, readRunningFile } from '../../../inputs/config/running-file.ts';
 import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
 import { ignoreCodes, WattmeshError } from '../../../platform/util/errors.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import type { NodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
-import { askPeerId, findNode, requireNodeFolder, type Target } from '../../target.ts';
+import { findNode, probe, requireNodeFolder, type Target } from '../../target.ts';
 
 const POLL_MS = 50;
+/** A node looks for a stop request four times a second, and deletes it. */
+const REQUEST_LIMIT_MS = 1500;
 
 /** A testnet records which of its nodes should run, and counts any other exit as a crash. */
 function refuseTestnetNode(name: string, dir: string | undefined): never {
@@ -56,20 +58,26 @@ function unlessGone<T>(answer: Promise<T>): Promise<T | null> {
   return answer.catch(ignoreCodes('NODE_UNREACHABLE', 'RPC_BAD_RESPONSE'));
 }
 
-/** False if the node does not answer. */
+/** False if the node does not answer, or the folder's token is not its own. */
 async function askToStop(dataDir: string, { timeout }: NodeOptions): Promise<boolean> {
   const running = readRunningFile(dataDir);
-  if (running === null || (await hasMark(dataDir, 'starting'))) return false;
+  if (running === null || !isProcessAlive(running) || (await hasMark(dataDir, 'starting'))) return false;
 
   const client = clientOf({
     url: running.url,
-    token: readToken(dataDir),
+    token: readGuardedToken(dataDir),
     timeoutMs: Math.round(1000 * timeout),
   });
-  return (await unlessGone(client.call('node_shutdown'))) !== null;
+  const answer = unlessGone(client.call('node_shutdown')).catch(ignoreCodes('RPC_UNAUTHORISED'));
+  return (await answer) !== null;
 }
 
-/** A node that is starting, or waits for its password or admission, has no JSON-RPC, and looks for a file instead. */
+function requestStop(dataDir: string): void {
+  const { stopRequest } = dataFolder(dataDir);
+  if (!existsSync(stopRequest)) writeAsOwner(dataDir, () => writeFileAtomic(stopRequest, ''));
+}
+
+/** JSON-RPC comes first, because a node of 0.12.0 looks for the file only until it has started. */
 async function stopInFolder(dataDir: string, options: NodeOptions): Promise<string> {
   const { stopRequest } = dataFolder(dataDir);
   let isAsked = false;
@@ -79,7 +87,7 @@ async function stopInFolder(dataDir: string, options: NodeOptions): Promise<stri
       if (!(await isInUse(dataDir))) return false;
 
       isAsked ||= await askToStop(dataDir, options);
-      if (!isAsked && !existsSync(stopRequest)) writeAsOwner(dataDir, () => writeFileAtomic(stopRequest, ''));
+      if (!isAsked) requestStop(dataDir);
       return true;
     });
   } finally {
@@ -101,27 +109,42 @@ async function stopAtAddress({ client, url }: Target, options: NodeOptions): Pro
   return isLocal ? `Stopped the node in ${dataDir}.` : `The node at ${url} has stopped answering.`;
 }
 
-/** A folder with a running file but no mark is a killed node's, a container's, or the copy of a running node's. */
-async function stopUnmarked(dataDir: string, running: RunningFile, options: NodeOptions): Promise<string> {
-  const target = await findNode(options, { ownByDefault: true });
+/** Stops a node whose mark and address are out of reach. False if none takes the request. */
+async function stopByRequest(dataDir: string, options: NodeOptions): Promise<boolean> {
+  const { stopRequest } = dataFolder(dataDir);
+  const startedMs = readRunningFile(dataDir)?.startedMs;
+  requestStop(dataDir);
 
-  // Another node may have taken the port of a killed one.
-  if ((await askPeerId(target.url, dataDir)) !== running.peerId) {
-    if (running.host === hostname()) return describeStopped(dataDir);
-
-    throw new WattmeshError({
-      code: 'NODE_NONE',
-      message: `no node answers for ${dataDir}, but it may run in a container or on another computer`,
-      remedy: "stop it there, with the tool that started it; a killed node's folder is free",
-    });
+  try {
+    for (const endMs = performance.now() + REQUEST_LIMIT_MS; existsSync(stopRequest); await delay(POLL_MS)) {
+      if (performance.now() > endMs) return false;
+    }
+  } finally {
+    rmSync(stopRequest, { force: true });
   }
 
-  // A copy has the address and the token of its original.
-  const { dataDir: used } = await target.client.call('node_info');
-  const isCopy =
-    readRunningFile(used)?.peerId === running.peerId &&
-    identifyFolder(used).inode !== identifyFolder(dataDir).inode;
-  return isCopy ? describeStopped(dataDir) : stopAtAddress(target, options);
+  await waitUntilStopped(options.timeout, async () => readRunningFile(dataDir)?.startedMs === startedMs);
+  return true;
+}
+
+/** A folder with a running file but no mark is a killed node's, a container's, or a copy of one of 0.12.0. */
+async function stopUnmarked(dataDir: string, running: RunningFile, options: NodeOptions): Promise<string> {
+  // Another node may have taken the port of a killed one.
+  const target = await findNode(options, { ownByDefault: true });
+  if (target.secret !== null && (await probe(target)) === running.peerId)
+    return stopAtAddress(target, options);
+
+  const isHere = running.host === hostname();
+  const mayRun = running.provesToken && (!isHere || isProcessAlive(running));
+  if (mayRun && (await stopByRequest(dataDir, options)))
+    return `The node in ${dataDir} has stopped answering.`;
+  if (isHere) return describeStopped(dataDir);
+
+  throw new WattmeshError({
+    code: 'NODE_NONE',
+    message: `no node answers for ${dataDir}, but it may run in a container or on another computer`,
+    remedy: "stop it there, with the tool that started it; a killed node's folder is free",
+  });
 }
 
 async function stopSelected(options: NodeOptions): Promise<string> {

@@ -1,6 +1,6 @@
 /** Methods handled by the server itself: interface discovery and subscriptions. */
 import * as z from 'zod';
-import { accountName, asOf, heightParam, text, uint, uint32 } from './common.ts';
+import { accountName, asOf, hash, heightParam, text, uint, uint32 } from './common.ts';
 import { memberOrder, stepState } from './market.ts';
 import { meterReading } from './meters.ts';
 import { type Exposure, method } from './method.ts';
@@ -79,6 +79,20 @@ export const rpcMethods = {
     light: true,
     result: () => z.strictObject({ version: text(40), methods: z.array(text(60)) }),
     example: () => ({ params: {}, result: { version: '1.0.0', methods: ['rpc_methods'] } }),
+  }),
+  rpc_proveToken: method({
+    summary: 'Prove that the node knows its token, before a client sends it a secret',
+    access: 'read',
+    exposes: 'nothing',
+    light: true,
+    params: () => z.strictObject({ nonce: hash().describe('32 random bytes, new for each connection') }),
+    result: () =>
+      z.strictObject({
+        proof: hash().describe(
+          "HMAC-SHA256 of the text `wattmesh-token-proof:NONCE`, with the token's text as the key",
+        ),
+      }),
+    example: () => ({ params: { nonce: '5e'.repeat(32) }, result: { proof: 'c3'.repeat(32) } }),
   }),
   sub_subscribe: method({
     summary:

@@ -2,8 +2,9 @@
 
 import { randomBytes } from 'node:crypto';
 import type { DataFolder } from '../../../inputs/config/data-folder.ts';
+import { readGuardedToken } from '../../../inputs/config/folder-secrets.ts';
 import type { NodeKeys } from '../../../inputs/config/node-config.ts';
-import { readRunningFile, readToken } from '../../../inputs/config/running-file.ts';
+import { readRunningFile } from '../../../inputs/config/running-file.ts';
 import { writeFileAtomic } from '../../../platform/files/atomic-write.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { clientOf } from '../../rpc/client-pool.ts';
@@ -38,7 +39,7 @@ async function fetchRunningKey(
   if (running === null) return null;
 
   try {
-    return await clientOf({ url: running.url, token: readToken(folder.root), timeoutMs: 5000 }).call(
+    return await clientOf({ url: running.url, token: readGuardedToken(folder.root), timeoutMs: 5000 }).call(
       'member_status',
     );
   } catch (error) {

@@ -63,9 +63,10 @@ spec:
             - { name: p2p, containerPort: 4001 }
             - { name: mqtt, containerPort: 1883 }
           # JSON-RPC serves household data and stays on loopback, which an httpGet probe cannot reach.
+          # Without `agent: false`, the probe would use a proxy that the environment names.
           readinessProbe:
             exec:
-              command: [node, -e, "fetch('http://127.0.0.1:8645/readyz').then((r) => process.exit(r.ok ? 0 : 1))"]
+              command: [node, -e, "http.get('http://127.0.0.1:8645/readyz', { agent: false }, (r) => process.exit(r.statusCode === 200 ? 0 : 1))"]
             periodSeconds: 30
             timeoutSeconds: 10
           resources:
