@@ -47,6 +47,8 @@ export const READING: Readonly<Record<string, string>> = {
   'chain tx': 'tx, tx show value, tx status, tx info, tx find, trace, order status value, order show value',
   'chain mempool': 'mempool, pending, unconfirmed, tx mempool, tx pending, tx list',
   'chain verify': 'chain check, fsck',
+  'chain trace': 'block trace, block replay, chain replay, block debug, state diff',
+  'chain compare': 'compare, diff, node compare, node diff, chain diff',
   'member list': 'member, balance, member balance, key balance, miner list',
   'market trades': 'trade, market history, market list',
   'market book': 'book, order book, depth, bid list, offer list, ask list',

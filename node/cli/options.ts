@@ -57,6 +57,13 @@ export interface NodeOptions {
 /** About 24 days. A longer timer would fire at once. */
 const MAX_TIMEOUT_S = 2_147_483;
 
+export const TIMEOUT_OPTION = {
+  type: 'number',
+  default: 30,
+  describe: 'Request timeout in seconds (0: no limit)',
+  coerce: (seconds: number) => (seconds <= 0 ? MAX_TIMEOUT_S : Math.min(seconds, MAX_TIMEOUT_S)),
+} as const;
+
 /** Adds the options that select the target node and the output format. */
 export function withNodeOptions<T>(y: Argv<T>): Argv<T & NodeOptions> {
   return y
@@ -69,12 +76,7 @@ export function withNodeOptions<T>(y: Argv<T>): Argv<T & NodeOptions> {
       requiresArg: true,
       describe: 'Read key of the node at --rpc (or WATTMESH_READ_KEY)',
     })
-    .option('timeout', {
-      type: 'number',
-      default: 30,
-      describe: 'Request timeout in seconds (0: no limit)',
-      coerce: (seconds: number) => (seconds <= 0 ? MAX_TIMEOUT_S : Math.min(seconds, MAX_TIMEOUT_S)),
-    })
+    .option('timeout', TIMEOUT_OPTION)
     .option('json', JSON_OPTION) as unknown as Argv<T & NodeOptions>;
 }
 

@@ -21,6 +21,7 @@ import { benchSavings } from './savings.ts';
 import { benchSimulation } from './simulation.ts';
 import { withTestnet } from './testnet.ts';
 import { benchThroughput } from './throughput.ts';
+import { benchTrace } from './trace.ts';
 import { benchYear } from './year.ts';
 
 const USAGE = `Runs the benchmarks of docs/benchmarks.md.
@@ -107,6 +108,8 @@ export async function main(paths: Record<'wattmesh' | 'node' | 'gateway' | 'dist
     report(...(await withTestnet(options.wattmesh, measureTravel)));
   report(...(await benchRpc(options, wanted)));
   report(...(await benchHistory(options, wanted)));
+  if (wanted('trace-recent', 'trace-old', 'trace-wait', 'trace-pruned'))
+    report(...(await benchTrace(options)));
   if (wanted('transactions')) report(await benchThroughput(options.node, options.minutes));
   report(...benchSimulation(options.wattmesh, wanted));
   if (options.only.startsWith('ageing')) report(...(await benchAgeing(options)));

@@ -17,7 +17,11 @@ export const EXIT_MEANING: Record<keyof typeof EXIT, string> = {
   notFound: 'not found',
   refused: 'refused by the node, or not allowed in the current state',
   timeout: 'timed out',
-  checkFailed: 'check failed: corrupt block, invalid proof or inconsistent testnet',
+  checkFailed:
+    'check failed: corrupt or invalid block, invalid proof, nodes that disagree or inconsistent testnet',
+  behind: 'chain compare: one node is behind the other',
+  branches: 'chain compare: the nodes are on two valid branches',
+  untraced: 'chain compare: the chains differ, and a node cannot trace the blocks',
   interrupted: 'interrupted by a signal',
 };
 

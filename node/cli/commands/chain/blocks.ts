@@ -21,6 +21,8 @@ type Block = Result<'chain_getBlock'>;
 /** A number that may also be the start of a hash. */
 const HASH_LIKE = /^(?:0\d{3,}|\d{10,})$/;
 
+export const namesHeight = (text: string): boolean => parseHeight(text) !== null && !HASH_LIKE.test(text);
+
 function transactionLines({ transactions }: Block, formats: TimelineFormats): string[] {
   const rows = transactions.map((one) =>
     typeof one === 'string'
@@ -92,7 +94,7 @@ export function blockCommand(y: Argv): Argv {
         throw usageError(`unknown command "chain block ${args.id}"`, 'Did you mean: wattmesh chain blocks');
       }
 
-      const isHeight = parseHeight(args.id) !== null && !HASH_LIKE.test(args.id);
+      const isHeight = namesHeight(args.id);
       const { client } = await (isHeight ? connectToNode(args) : connectToHolder(args, args.id));
       const transactions = args.full || !args.json ? 'full' : 'ids';
       const balanceChanges = (args.balances ?? !args.json) || undefined;

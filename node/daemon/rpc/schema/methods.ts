@@ -28,6 +28,7 @@ import { rpcMethods } from './rpc.ts';
 import { searchMethods } from './search.ts';
 import { simulatePolicyMethods } from './simulate-policy.ts';
 import { statementMethods } from './statement.ts';
+import { traceMethods } from './trace.ts';
 import { treeMethods } from './tree.ts';
 import { txMethods } from './tx.ts';
 import { upgradeMethods } from './upgrade.ts';
@@ -42,6 +43,7 @@ export const METHODS = {
   ...chainMethods,
   ...contentsMethods,
   ...treeMethods,
+  ...traceMethods,
   ...searchMethods,
   ...txMethods,
   ...miningMethods,

@@ -8,8 +8,10 @@ import { type ChainStore, createChainStore } from '../../../daemon/store/chain/c
 import { type LoadedChain, loadChain, mayHaveLost } from '../../../daemon/store/chain/load-chain.ts';
 import { rebuildState } from '../../../daemon/store/chain/rebuild-state.ts';
 import { restoreChain } from '../../../daemon/store/chain/restore.ts';
+import { startOnValidBranch } from '../../../daemon/store/chain/valid-branch.ts';
 import { readLightChain } from '../../../daemon/store/light/open-light-chain.ts';
 import type { RetryingStore } from '../../../platform/storage/retrying-store.ts';
+import { assert } from '../../../platform/util/errors.ts';
 import { type Machine, SILENT, wallMs } from './world.ts';
 
 interface Restored {
@@ -49,11 +51,17 @@ async function loadLight(
   return { loaded: null, core, store };
 }
 
-async function load(machine: Machine, raw: RetryingStore, archive?: Archive): Promise<Restored> {
+function loadBranch(
+  machine: Machine,
+  raw: RetryingStore,
+  archive: Archive | undefined,
+  ignoredIds: ReadonlySet<string>,
+): Promise<LoadedChain> {
   const { world, options } = machine;
-  const loaded = await loadChain(raw, world.beginning.block.signedHeader, {
+  return loadChain(raw, world.beginning.block.signedHeader, {
     finality: finalityOf(world.rules.genesis),
     member: options.miner?.member ?? null,
+    ignoredIds,
     ...(archive && {
       archived: {
         top: archive.top(),
@@ -62,7 +70,11 @@ async function load(machine: Machine, raw: RetryingStore, archive?: Archive): Pr
       },
     }),
   });
-  const core = createCore({
+}
+
+function restoreCore(machine: Machine, loaded: LoadedChain, archive: Archive | undefined): Core {
+  const { world, options } = machine;
+  return createCore({
     rules: world.rules,
     ...restoreChain(world.beginning, loaded.stored, archive),
     snapshotHeights: loaded.snapshotHeights,
@@ -76,5 +88,14 @@ async function load(machine: Machine, raw: RetryingStore, archive?: Archive): Pr
     fromSnapshot: options.fromSnapshot ?? false,
     execute: world.executions.of(machine.index),
   });
+}
+
+async function load(machine: Machine, raw: RetryingStore, archive?: Archive): Promise<Restored> {
+  const { loaded, core, ignored } = await startOnValidBranch({
+    load: (ignoredIds) => loadBranch(machine, raw, archive, ignoredIds),
+    create: (chosen) => restoreCore(machine, chosen, archive),
+  });
+  assert(ignored.length === 0 || machine.options.changesBuild, 'a node has stored an invalid block');
+
   return { loaded, core, store: createChainStore(raw, loaded.sequence) };
 }

@@ -36,6 +36,8 @@ export interface SimNodeOptions {
   fromSnapshot?: boolean;
   /** Archives old headers, as the daemon does. Slower: such nodes cannot share header objects. */
   archives?: boolean;
+  /** It runs with other rules at some starts, so that a start may find an invalid block in its store. */
+  changesBuild?: boolean;
   /** Overrides of honest behaviour. */
   adversary?: Adversary | undefined;
 }

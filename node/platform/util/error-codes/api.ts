@@ -70,6 +70,15 @@ export const API_ERRORS = {
     'failure',
     'The transaction is sent and may take effect, but the disk failed, so a restart forgets it.',
   ],
+  TRACE_ANCESTOR_INVALID: [
+    'failure',
+    'An earlier block of that branch breaks a rule of this build; trace that one.',
+  ],
+  TRACE_BLOCK_REFUSED: [
+    'invalidParams',
+    "The given block's header or transactions' root is invalid; `data.rule` names the rule.",
+  ],
+  TRACE_BUSY: ['limitExceeded', 'Too many traces wait for their turn.'],
   VERIFY_BUSY: ['limitExceeded', 'Another verification is running.'],
   WRITE_PENDING: [
     'failure',

@@ -9,6 +9,9 @@ export const EXIT = {
   refused: 5,
   timeout: 6,
   checkFailed: 7,
+  behind: 8,
+  branches: 9,
+  untraced: 10,
   interrupted: 130,
 } as const;
 
