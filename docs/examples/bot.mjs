@@ -10,6 +10,8 @@ const BID = { side: 'buy', energyWh: 500, limitMicroEurPerKwh: 150_000 };
 const client = createClient({ dataDir: process.argv[2] });
 const placed = new Set();
 const printed = new Map();
+const finished = new Set();
+let firstUnfinished;
 
 async function bidInOpenSteps() {
   const { items } = await client.call('market_listOpenSteps');
@@ -36,18 +38,42 @@ function describeStep({ orders, lines, readings }) {
   return results.join(', ');
 }
 
+function printStep(step) {
+  const result = describeStep(step);
+  if (result !== (printed.get(step.step) ?? '')) console.log(`step ${step.step}: ${result || 'undone'}`);
+  printed.set(step.step, result);
+  if (step.readings[0]?.final) finished.add(step.step);
+}
+
+// Steps below `fromStep` get no more events. After an outage, some have left before they were reported as final.
+async function finishOlderSteps({ member, fromStep }) {
+  for (; firstUnfinished < fromStep; firstUnfinished++) {
+    const step = firstUnfinished;
+    if (!finished.has(step)) {
+      const range = { id: member, fromStep: step, toStep: step };
+      const { lines, readings } = await client.call('prosumer_getStatement', range);
+      const { items: orders } = await client.call('market_listOrders', { step });
+      printStep({ step, orders, lines, readings });
+      if (readings[0]?.final === false) return;
+    }
+
+    finished.delete(step);
+    printed.delete(step);
+  }
+}
+
 // One round runs at a time. If it fails, as while the node is down, the next event tries again.
 let rounds = Promise.resolve();
 
 // An event has each changed step whole, and a step that opens is a change.
 function onEvent({ data }) {
-  for (const step of data.steps) {
-    const result = describeStep(step);
-    if (result !== (printed.get(step.step) ?? '')) console.log(`step ${step.step}: ${result || 'undone'}`);
-    printed.set(step.step, result);
-  }
+  firstUnfinished ??= data.fromStep;
+  data.steps.forEach(printStep);
 
-  rounds = rounds.then(bidInOpenSteps).catch((error) => console.error(`${error.code}: ${error.message}`));
+  rounds = rounds
+    .then(bidInOpenSteps)
+    .then(() => finishOlderSteps(data))
+    .catch((error) => console.error(`${error.code}: ${error.message}`));
 }
 
 const subscription = await client.subscribe('member', onEvent, { resume: true });

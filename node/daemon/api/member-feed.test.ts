@@ -70,6 +70,36 @@ it('sends each changed step whole, and nothing for a block that changes none', a
   expect(readSteps(await next())[0].readings).toMatchObject([{ step: 0, final: true }]);
 });
 
+/** Six blocks are a step. */
+async function followStalledChain(blocks) {
+  const node = await startWritingNode();
+  const { chain } = node.access.core;
+  const finalOnDisk = vi.spyOn(chain, 'finalOnDisk').mockReturnValue(chain.tip());
+  const { next } = openFeed(node).follow();
+  await next();
+  await node.mine(1, [ask({ step: 0, account: 0, energyWh: 800, limit: 150_000 })]);
+  await node.call('market_submitOrder', ORDER);
+  await node.mine(blocks);
+
+  return {
+    next: async () => JSON.parse((await next()).changes),
+    finalise: () => finalOnDisk.mockReturnValue(chain.tip()),
+  };
+}
+
+it('keeps a step beyond the latest 24 until an event has reported it as final', async () => {
+  const { next, finalise } = await followStalledChain(6 * 32);
+  const stalled = await next();
+  expect([stalled.fromStep, stalled.steps[0].readings]).toMatchObject([0, [{ step: 0, final: false }]]);
+
+  finalise();
+  const final = await next();
+  expect([final.fromStep, final.steps[0].readings]).toMatchObject([0, [{ step: 0, final: true }]]);
+
+  const moved = await next();
+  expect([moved.fromStep, moved.steps]).toEqual([stalled.steps.at(-1).step - 23, []]);
+});
+
 it('reads once for all subscribers, only the steps that can have changed, and nothing without one', async () => {
   const node = await startWritingNode();
   const { chain } = node.access.core;

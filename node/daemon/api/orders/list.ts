@@ -201,7 +201,7 @@ export function findRecentSteps(access: NodeAccess, { tip }: OrderSource): { fir
 const findTurn = ({ core }: NodeAccess, { id }: Sighting): number => core.outbox?.get(id)?.number ?? -1;
 
 /** The recent steps and those of held transactions, latest first. */
-export function listSteps(access: NodeAccess, source: OrderSource): number[] {
+function listSteps(access: NodeAccess, source: OrderSource): number[] {
   const { first, end } = findRecentSteps(access, source);
   const recent = Array.from({ length: end - first }, (_, index) => first + index);
   return [...new Set([...recent, ...source.held.map(({ body }) => body.step)])].sort((a, b) => b - a);

@@ -14,7 +14,9 @@ function memberSteps() {
     snapshot: z
       .boolean()
       .describe('true: it replaces all earlier events, as after a slow reader missed some'),
-    fromStep: uint32().describe('earlier steps get no more events'),
+    fromStep: uint32().describe(
+      'earlier steps get no more events; read one that you did not see as final with prosumer_getStatement',
+    ),
     steps: z
       .array(z.strictObject({ step: uint32(), orders: z.array(memberOrder()), lines, readings }))
       .describe('oldest first; each replaces the whole step, so a row that was undone is absent'),
@@ -36,7 +38,7 @@ export const TOPIC_SUMMARIES: Readonly<Record<Topic, string>> = {
   reorg: 'The blocks above `forkHeight` left the main chain; their replacements follow as `newBlock`',
   meter: "A reading of one of this node's meters was stored",
   member:
-    "Rows of `market_listOrders` or `prosumer_getStatement` changed in the latest 24 steps of this node's member. The first event is a snapshot",
+    "Rows of `market_listOrders` or `prosumer_getStatement` changed for this node's member: in the latest 24 steps, and in older ones until they were sent as final, up to 192 in all. The first event is a snapshot",
 };
 export const TOPIC_EXPOSURE: Readonly<Record<Topic, Exposure>> = {
   newBlock: 'community',
