@@ -1,6 +1,7 @@
 /** Finds the node that a command targets. */
 
 import { existsSync } from 'node:fs';
+import { hostname } from 'node:os';
 import { basename, resolve } from 'node:path';
 import * as z from 'zod';
 import {
@@ -17,13 +18,14 @@ import { nodeFolder } from '../inputs/community/folder.ts';
 import { awaitsAdmission, dataFolder } from '../inputs/config/data-folder.ts';
 import { hasMark } from '../inputs/config/folder-marks.ts';
 import { isUnproven, readGuardedToken } from '../inputs/config/folder-secrets.ts';
-import { type RunningFile, readRunningFile } from '../inputs/config/running-file.ts';
+import { isProcessAlive, type RunningFile, readRunningFile } from '../inputs/config/running-file.ts';
 import { openFolder, type Purpose } from '../library/folder-client.ts';
 import { hasCode, WattmeshError } from '../platform/util/errors.ts';
 import { shellWord } from '../platform/util/shell-word.ts';
 import { usageError } from '../platform/util/usage-error.ts';
 import { awaitStart } from './await-start.ts';
 import { followAddress } from './follow-address.ts';
+import { describeLastExit } from './last-exit.ts';
 import { checkAddress, type NodeOptions } from './options.ts';
 import { printWarning } from './output.ts';
 import { defaultDataDir, resolveDataDir } from './paths.ts';
@@ -69,7 +71,13 @@ function noNode(message: string, remedy: string, details: { dataDir?: string } =
 export async function findRunningNode(dataDir: string, seconds: number): Promise<RunningFile> {
   await awaitStart(dataDir, seconds);
   const running = readRunningFile(dataDir);
-  if (running !== null) return running;
+  if (running !== null) {
+    // A start that fails after a kill leaves the running file in place.
+    const lastExit =
+      isProcessAlive(running) || running.host !== hostname() ? null : describeLastExit(dataDir);
+    if (lastExit === null) return running;
+    throw explainStopped(dataDir, lastExit);
+  }
 
   requireOwnFolder(dataDir);
   if (awaitsAdmission(dataFolder(dataDir))) {
@@ -80,15 +88,17 @@ export async function findRunningNode(dataDir: string, seconds: number): Promise
   }
   if (await hasMark(dataDir, 'held')) {
     throw noNode(
-      `the node in ${dataDir} waits for its password, or is stopping`,
-      'look at the terminal in which it was started',
+      `the node in ${dataDir} waits for its password, is stopping, or has lost its running.json`,
+      `look at the terminal in which it was started, or stop it: wattmesh stop --data-dir ${shellWord(dataDir)}`,
     );
   }
-  throw noNode(
-    `no node is running in ${dataDir}`,
-    `start it: wattmesh start --data-dir ${shellWord(dataDir)}`,
-    { dataDir },
-  );
+  throw explainStopped(dataDir, describeLastExit(dataDir));
+}
+
+function explainStopped(dataDir: string, lastExit: string | null): WattmeshError {
+  const start = `start it: wattmesh start --data-dir ${shellWord(dataDir)}`;
+  const remedy = lastExit === null ? start : `${lastExit}\nthen ${start}`;
+  return noNode(`no node is running in ${dataDir}`, remedy, { dataDir });
 }
 
 async function inFolder(dataDir: string, { timeout }: NodeOptions): Promise<Candidate> {
@@ -232,6 +242,9 @@ async function choose(options: NodeOptions, { ownByDefault }: Search): Promise<C
     const answer = await probe(candidate);
     if (typeof answer === 'string' || hasCode(answer, 'RPC_UNAUTHORISED')) return candidate;
   }
+
+  const lastExit = options.dir === undefined ? describeLastExit(defaultDataDir()) : null;
+  if (lastExit !== null) throw explainStopped(defaultDataDir(), lastExit);
   throw noNode(
     'no node is reachable',
     'run "wattmesh testnet up", or "wattmesh testnet open" for a finished run, or specify a node with --rpc or --data-dir',

@@ -6,6 +6,7 @@ import { BUILD_ID } from '../../platform/files/build-id.ts';
 import { isDiskFull } from '../../platform/files/no-space.ts';
 import { buildLinkPolicy, type LinkRule } from '../../platform/p2p/faults/link-rules.ts';
 import type { Network } from '../../platform/p2p/interface.ts';
+import { requireTables } from '../../platform/storage/level-tables.ts';
 import { chainClock } from '../../platform/time/clock.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import type { LogThreshold } from '../../platform/util/log-thresholds.ts';
@@ -130,9 +131,7 @@ export function createAccess(node: LiveNode, parts: Served, startedMs: number): 
     refusedBlocks: () => node.history.refusedBlocks(),
     arrivals: () => node.history.arrivals(),
     damage: node.repair.damage,
-    verify: isLight(node.assembly.config)
-      ? ({ to }) => verifyHeaders(node.chain, { to, account: node.member.services.member })
-      : node.repair.verify,
+    verify: (range) => verifyStore(node, range),
     isDiskFull: () => isDiskFull(folder.root),
     listPendingWrites: watchDisk(node, parts),
     unready: () => listUnreadyReasons(access),
@@ -144,4 +143,18 @@ export function createAccess(node: LiveNode, parts: Served, startedMs: number): 
 
   access.syncProgress = watchSync(node.assembly, access);
   return access;
+}
+
+/** A deleted table can still be read, so the blocks alone would pass. */
+async function verifyStore(
+  node: LiveNode,
+  range: Parameters<NodeAccess['verify']>[0],
+): ReturnType<NodeAccess['verify']> {
+  const { config, folder } = node.assembly;
+  const result = await (isLight(config)
+    ? verifyHeaders(node.chain, { to: range.to, account: node.member.services.member })
+    : node.repair.verify(range));
+
+  await requireTables(folder.root);
+  return result;
 }

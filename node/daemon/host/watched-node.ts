@@ -2,15 +2,33 @@
 import { existsSync, rmSync } from 'node:fs';
 import { awaitsAdmission, dataFolder } from '../../inputs/config/data-folder.ts';
 import { clearMark, setMark } from '../../inputs/config/folder-marks.ts';
-import { watchFolder } from '../../platform/files/folder-watch.ts';
+import { checkFolder, watchFolder } from '../../platform/files/folder-watch.ts';
 import { lockedError } from '../../platform/storage/store-errors.ts';
 import type { WattmeshError } from '../../platform/util/errors.ts';
+import { logLostDatabase } from './fatal-log.ts';
 import { startNode } from './node.ts';
 import type { NodeControl, StartOptions } from './start-options.ts';
 
-const STOP_POLL_MS = 100;
+const STOP_POLL_MS = 250;
 
-/** Starts the node. Until it has JSON-RPC, commands know it by its marks, and `wattmesh stop` reaches it by a file. */
+/** Lets `wattmesh stop` reach the node by a file where JSON-RPC does not. Returns the function that ends this. */
+function watchStopRequest({ dataDir, onShutdown }: StartOptions): () => void {
+  const { stopRequest } = dataFolder(dataDir);
+
+  // Deleting the file confirms it. A folder that has replaced ours may hold the request for another node.
+  const takeRequest = (): boolean => {
+    if (!existsSync(stopRequest) || checkFolder(stopRequest) !== null) return false;
+    rmSync(stopRequest, { force: true });
+    return true;
+  };
+
+  // An interrupted `stop` leaves its request behind. One that still waits writes it again.
+  takeRequest();
+  const poll = setInterval(() => takeRequest() && onShutdown(), STOP_POLL_MS);
+  return () => clearInterval(poll);
+}
+
+/** Starts the node. Until it has JSON-RPC, commands know it by its marks. */
 async function startMarkedNode(options: StartOptions): Promise<NodeControl> {
   const folder = dataFolder(options.dataDir);
   await setMark(folder.root, 'starting');
@@ -19,10 +37,7 @@ async function startMarkedNode(options: StartOptions): Promise<NodeControl> {
   const isAlone = await setMark(folder.root, 'held');
   if (!isAlone && awaitsAdmission(folder)) throw lockedError(folder.root);
 
-  // An interrupted `stop` leaves its request behind. One that still waits writes it again.
-  if (existsSync(folder.stopRequest)) rmSync(folder.stopRequest, { force: true });
-  const poll = setInterval(() => existsSync(folder.stopRequest) && options.onShutdown(), STOP_POLL_MS);
-  const node = await startNode(options).finally(() => clearInterval(poll));
+  const node = await startNode(options);
 
   // The previous node may still have been stopping at the first attempt.
   await setMark(folder.root, 'held');
@@ -40,9 +55,12 @@ export async function startWatchedNode(
   const gone = new AbortController();
   const unwatch = watchFolder(options.dataDir, (error) => {
     gone.abort(error);
+    logLostDatabase(options.dataDir, error);
     onGone(error);
   });
+  let stopPolling: (() => void) | undefined;
   const release = async (): Promise<void> => {
+    stopPolling?.();
     unwatch();
     await clearMark(options.dataDir, 'held');
   };
@@ -58,6 +76,7 @@ export async function startWatchedNode(
   });
 
   try {
+    stopPolling = watchStopRequest(options);
     const node = await startMarkedNode({
       ...options,
       killed: options.killed ? AbortSignal.any([options.killed, gone.signal]) : gone.signal,

@@ -59,6 +59,7 @@ const CONTENT = [
   ['peers', 'addresses of added peers, and ids of banned ones', 'until dropped or unbanned'],
   ['ports', 'the ports that the node has chosen', 'until deleted'],
   ['refused', 'blocks that broke a rule, with their transactions', 'the latest 16'],
+  ['lastStart', 'the time and the databases of the latest start', 'until the next start'],
 ] as const satisfies readonly (readonly [keyof DataFolder, string, string])[];
 
 function bytesOf(path: string): number {

@@ -30,6 +30,8 @@ export function dataFolder(root: string) {
     homePassword: join(root, 'home-password'),
     /** `{url, pid, startedMs}` of the running node, which the CLI uses to find it. */
     running: join(root, 'running.json'),
+    /** The time and the databases of the latest start. */
+    lastStart: join(root, 'last-start.json'),
     /** The addresses and bans that `peers add` and `peers ban` have set. */
     peers: join(root, 'peers.json'),
     /** Asks a node that JSON-RPC does not reach to stop; exists only while `wattmesh stop` runs. */

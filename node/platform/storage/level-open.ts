@@ -7,7 +7,7 @@ import { followLinks } from '../files/atomic-write.ts';
 import { type DatabaseLoss, requireFolder, watchDatabaseFile } from '../files/folder-watch.ts';
 import type { KeyRange } from './layout.ts';
 import { recoverTables, type StoreFolders, salvage } from './level-recovery.ts';
-import { type Db, openDb } from './level-walk.ts';
+import { type Db, liveTables, openDb } from './level-walk.ts';
 import { watchLevel } from './level-watch.ts';
 import { causesOf, lockedError, noLocksError, storeError } from './store-errors.ts';
 
@@ -82,7 +82,8 @@ export async function openGuardedDb(
     closers.unshift(db.close.bind(db));
 
     // Only while it is open: a repair or a checkpoint may replace a closed database.
-    const unwatch = loss === undefined ? undefined : watchLevel(db, dir, data, loss);
+    const listLive = (): Set<number> => (db.status === 'open' ? liveTables(db) : new Set());
+    const unwatch = loss === undefined ? undefined : watchLevel(db, { dir, data, listLive }, loss);
     closers.unshift(async () => unwatch?.());
 
     await warnOfDroppedWrites(folders.data, log);

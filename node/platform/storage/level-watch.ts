@@ -5,6 +5,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type DatabaseLoss, watchDatabaseFile } from '../files/folder-watch.ts';
+import { type ListLive, watchTables } from './level-tables.ts';
 
 /** Runs an operation that may start a new write-ahead log. `appends`: it adds a record if it succeeds. */
 type FollowLog = (operation: () => Promise<void>, appends: boolean) => Promise<void>;
@@ -18,7 +19,11 @@ function findNewestLog(data: string): string {
 }
 
 /** Watches the open `db`, whose files are in `data`, until the returned function is called. */
-export function watchLevel(db: object, dir: string, data: string, loss: DatabaseLoss): () => void {
+export function watchLevel(
+  db: object,
+  { dir, data, listLive }: { dir: string; data: string; listLive: ListLive },
+  loss: DatabaseLoss,
+): () => void {
   // LOCK is left out, because closing a descriptor of it would release the lock.
   const watch = (name: string) => watchDatabaseFile(dir, join(data, name), loss);
   const manifestName = readFileSync(join(data, 'CURRENT'), 'utf8').trim();
@@ -27,6 +32,8 @@ export function watchLevel(db: object, dir: string, data: string, loss: Database
   const current = watch('CURRENT');
   const manifest = watch(manifestName);
   let log = watch(logName);
+  // The manifest lists the tables, so it is of no use without one of them.
+  const unwatchTables = watchTables(data, listLive, () => manifest.setState('lost'));
 
   // A log that grew is still the live one, whatever a restored copy has put beside it.
   function findRecord(): boolean {
@@ -64,6 +71,7 @@ export function watchLevel(db: object, dir: string, data: string, loss: Database
 
   return () => {
     followers.delete(db);
+    unwatchTables();
     for (const file of [current, manifest, log]) file.release();
   };
 }

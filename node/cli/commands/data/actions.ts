@@ -1,10 +1,12 @@
 /** Implements `wattmesh data`; loaded on demand. */
 import { existsSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { writeAsOwner } from '../../../daemon/setup/as-owner.ts';
 import { type BackupContents, restoreBackup, writeBackup } from '../../../daemon/setup/backup.ts';
 import { exportHousehold, folderContents } from '../../../daemon/setup/folder-data.ts';
 import { deleteReadings } from '../../../home/metering/delete-readings.ts';
 import { type DataFolder, dataFolder } from '../../../inputs/config/data-folder.ts';
+import { forgetDatabase } from '../../../inputs/config/last-start.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { removeTemporaryFiles } from '../../../platform/files/atomic-write.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
@@ -59,6 +61,7 @@ export function deleteData(
   if (args.what === 'log') rmSync(folder.previousLog, { force: true });
   else {
     deleteReadings(folder.readings);
+    if (args.what === 'readings') writeAsOwner(folder.root, () => forgetDatabase(folder, 'readings'));
     for (const file of [
       folder.solar,
       folder.homeSteps,

@@ -39,6 +39,7 @@ const NAMES: Partial<Record<Warning['code'], string>> = {
   CREDIT_LOW: 'credit',
   CREDIT_EXHAUSTED: 'credit',
   COMPACTION_SKIPPED: 'storage',
+  DATABASE_MISSING: 'storage',
   STORE_NO_SPACE: 'storage',
   STORE_STALLED: 'storage',
   METER_STORE_FAILED: 'storage',

@@ -130,9 +130,9 @@ async function stopByRequest(dataDir: string, options: NodeOptions): Promise<boo
 /** A folder with a running file but no mark is a killed node's, a container's, or a copy of one of 0.12.0. */
 async function stopUnmarked(dataDir: string, running: RunningFile, options: NodeOptions): Promise<string> {
   // Another node may have taken the port of a killed one.
-  const target = await findNode(options, { ownByDefault: true });
-  if (target.secret !== null && (await probe(target)) === running.peerId)
-    return stopAtAddress(target, options);
+  const isAnswering =
+    readGuardedToken(dataDir) !== null && (await probe({ url: running.url, dataDir })) === running.peerId;
+  if (isAnswering) return stopAtAddress(await findNode(options, { ownByDefault: true }), options);
 
   const isHere = running.host === hostname();
   const mayRun = running.provesToken && (!isHere || isProcessAlive(running));

@@ -46,6 +46,7 @@ const TASK_OF: Record<Warning['code'], HomeTask | null> = {
   ADDRESS_UNREACHED: null,
   RELAY_FAILING: null,
   PORT_CHANGED: null,
+  DATABASE_MISSING: null,
   PORT_MAPPING_FAILED: null,
   HOME_PAGE_LISTEN_FAILED: null,
   CLOCK_DISPUTED: null,

@@ -1,0 +1,46 @@
+/** What `status` says about a node that has ended. */
+import { beforeEach, expect, it } from 'vitest';
+import { enterSandbox, runTyped, writeFiles } from './testing/sandbox.ts';
+
+beforeEach(enterSandbox);
+
+const UP = { level: 30, time: 1000, msg: 'node is up' };
+const fatal = (time, code, msg = 'fatal node error') => ({
+  level: 60,
+  time,
+  msg,
+  err: { code, message: 'the cause', remedy: 'the remedy' },
+});
+const failedStart = (time, code) => fatal(time, code, 'the node cannot start');
+
+async function readStatus(lines, startedMs = 1000) {
+  writeFiles({
+    'home/node.json': {},
+    'home/node.log': lines.map((line) => `${JSON.stringify(line)}\n`).join(''),
+    'home/last-start.json': { startedMs, databases: [] },
+  });
+  const { code, err } = await runTyped('status --data-dir home');
+  expect(code).toBe(3);
+  return err;
+}
+
+it('quotes the first fatal error of the last run, with its time and remedy', async () => {
+  const err = await readStatus([UP, fatal(61_000, 'FOLDER_GONE'), fatal(62_000, 'STORE_IO_FAILED')]);
+
+  expect(err).toMatch(
+    /its last error, at 1970-01-01 00:01:01 UTC: the cause \(FOLDER_GONE\)\s+the remedy\s+then start it/,
+  );
+});
+
+it('quotes the latest of several failed starts', async () => {
+  const err = await readStatus([UP, failedStart(2000, 'RPC_PORT_BUSY'), failedStart(3000, 'KEYS_FILE')]);
+  expect(err).toContain('(KEYS_FILE)');
+});
+
+it.each([
+  ['before the last start', [fatal(500, 'FOLDER_GONE'), UP], 0],
+  ['before a start that the log level hides', [UP, fatal(2000, 'FOLDER_GONE')], 3000],
+  ['of a refused second start', [UP, failedStart(2000, 'STORE_LOCKED')], 1000],
+])('quotes no error %s', async (_, lines, startedMs) => {
+  expect(await readStatus(lines, startedMs)).not.toContain('last error');
+});
