@@ -33,6 +33,8 @@ export function describeRefusedBlock(
   access: NodeAccess,
   { hash, transactions }: Params<'chain_getBlock'>,
 ): BlockRow | null {
+  if (hash === undefined) return null;
+
   const record = access.refusedBlocks().find((refused) => refused.hash === hash);
   if (record === undefined) return null;
 

@@ -58,7 +58,7 @@ it('names the height, the miner and the rule, and clears when that miner is back
       message: expect.stringMatching(
         /^this node refused block 6 \(000\w{7}\) of miner p-0004, which breaks the rule BLOCK_STATE_ROOT; it is too early/,
       ),
-      remedy: expect.stringContaining('wattmesh chain compare n01 NODE'),
+      remedy: expect.stringContaining('wattmesh chain compare n01 p-0004'),
     },
   ]);
 

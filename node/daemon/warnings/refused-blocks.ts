@@ -35,11 +35,12 @@ function describeFinality(access: NodeAccess, refused: RefusedBlock, isStalled: 
   return authors < quorum ? `${stopped}: ${count}` : stopped;
 }
 
-function adviseOnPeer({ config, network }: NodeAccess): string {
+function adviseOnPeer({ config, network }: NodeAccess, author: number): string {
+  // A testnet's commands take a member id for its node.
   const compare =
     config.lab === null
       ? "find where this node's rules differ from the miner's, giving both by folder or URL: wattmesh chain compare NODE NODE"
-      : `find where this node's rules differ from the miner's: wattmesh chain compare ${config.name} NODE`;
+      : `find where this node's rules differ from the miner's: wattmesh chain compare ${config.name} ${accountName(author)}`;
   const advice = `${compare}; then restart the faulty node on a corrected build`;
   if (!network.bans().some(({ by }) => by === 'node')) return advice;
 
@@ -70,7 +71,7 @@ export function checkRefusals(access: NodeAccess, isStalled: boolean): Warning[]
     {
       code: 'BLOCK_REFUSED',
       message: `${event}; ${describeFinality(access, refused, isStalled)}`,
-      remedy: source === 'peer' ? adviseOnPeer(access) : adviseOnStore(access),
+      remedy: source === 'peer' ? adviseOnPeer(access, author) : adviseOnStore(access),
     },
   ];
 }

@@ -79,6 +79,7 @@ export const ledger = {
   joined: 'Added',
   onChain: 'main chain',
   offChain: 'side chain',
+  refusedState: 'refused',
   confirmations: (blocks: string) => many(blocks, 'confirmation'),
   notExecuted: 'No receipts available: this node did not execute this block.',
   cleared: (step: string, rule: string, energy: string, wholesale: string, temperature: string) =>

@@ -94,7 +94,8 @@ function OffChain({ block: { height, refusal, asOf } }: { block: Block }) {
   );
 }
 
-function describeState({ mainChain, final, confirmations, height, asOf }: Block): string {
+function describeState({ mainChain, final, confirmations, height, refusal, asOf }: Block): string {
+  if (refusal !== undefined) return text.refusedState;
   if (!mainChain) return text.offChain;
   if (final) return messages.app.final;
   return height === asOf.height ? text.tip : text.confirmations(count(confirmations));
