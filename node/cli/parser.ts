@@ -1,5 +1,6 @@
 /** Parses the command line, and turns mistakes into usage errors with a remedy. */
 
+import { requireIanaZonesIn } from '../platform/time/zone-names.ts';
 import yargs, { type Argv } from 'yargs';
 import { Parser } from 'yargs/helpers';
 import { WattmeshError } from '../platform/util/errors.ts';
@@ -108,6 +109,9 @@ export async function createParser(argv: readonly string[]): Promise<Argv> {
       );
       if (broken !== undefined) throw new Error(`${quoteFlag(argv, broken[0])} is not a number`);
       if (hidesCommand(argv)) throw new Error('the command must come before "--"');
+
+      // An existing testnet keeps its zones, so those commands check them only for a new one.
+      if (args._[0] !== 'testnet') requireIanaZonesIn(args);
       return true;
     }, true)
     .fail((message, error) => {

@@ -1,4 +1,5 @@
 /** Loads the files that a run's options name, for commands and library functions alike. */
+import { requireIanaZonesIn } from '../platform/time/zone-names.ts';
 import { loadController } from '../daemon/roles/member/controller-file.ts';
 import { loadPolicyFile } from '../daemon/roles/policy/file.ts';
 import { configWarnings, readConfig } from '../inputs/community/configured.ts';
@@ -46,7 +47,8 @@ export async function loadCommunityOption(
   if (options.community === undefined) return null;
 
   const { loadVariant } = await import('../inputs/community/file/variants.ts');
-  const community = loadVariant(options.community, options.variant, options);
+  const allowsStoredZones = use === 'testnet';
+  const community = loadVariant(options.community, options.variant, { ...options, allowsStoredZones });
   const { unusedKeyWarnings } = await import('../inputs/community/file/unused-keys.ts');
   const unused = use === undefined ? [] : unusedKeyWarnings(community.plan.file, use);
   for (const warning of [...community.warnings, ...unused]) warn(warning);
@@ -56,6 +58,10 @@ export async function loadCommunityOption(
 /** Returns all of `options`, with each file in place of its path. Throws USAGE and the errors of those files. */
 export async function loadRunFiles<Given extends GivenOptions>(options: Given, warn: Warn, use?: 'testnet') {
   const { config: path, community: _community, controller: _controller, seed, ...others } = options;
+
+  // A testnet's zones are checked when it is planned, because an existing one keeps its own.
+  if (use !== 'testnet') requireIanaZonesIn({ priceTimeZone: options.priceTimeZone });
+
   const config = readConfig(path);
   for (const warning of configWarnings(config, options)) warn(warning);
   const community = await loadCommunityOption(options, warn, use);

@@ -1,4 +1,5 @@
 /** Closing a month of 200 members at 15-minute steps, PDFs included, compared with parsing its input files. */
+import { formatIsoTime } from '../../node/platform/time/local-time.ts';
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ProfileReader } from '../../node/inputs/meter-exports/reader.ts';
@@ -15,7 +16,7 @@ const TIME_ZONE = 'Europe/Vienna';
 function download(member: number): string {
   const hasRoof = member % 4 === 0;
   const rows = Array.from({ length: STEPS }, (_, step) => {
-    const time = new Date(Date.UTC(2025, 4, 1) + step * QUARTER_MS).toISOString().slice(0, 16);
+    const time = formatIsoTime(Date.UTC(2025, 4, 1) + step * QUARTER_MS, 'UTC');
     const noise = Math.abs(Math.sin(step * 12.9898 + member * 78.233) * 43_758.5453) % 1;
     const sun = Math.max(0, Math.sin((Math.PI * ((step % 96) - 28)) / 48));
     const kwh = 0.02 + 0.2 * noise - (hasRoof ? sun : 0);

@@ -1,5 +1,6 @@
 /** The description of a testnet. The same description gives the same homes and the same day wherever the nodes run. */
 
+import { requireIanaZonesIn } from '../../node/platform/time/zone-names.ts';
 import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { accountName } from '../../node/chain/protocol/accounts.ts';
@@ -75,6 +76,8 @@ interface ChainOrigin {
   keepsCalendar?: boolean;
   /** No node holds more than one oracle key, as up to release 0.4.0. */
   oneOracleKey?: boolean | undefined;
+  /** The testnet exists, and keeps the names of its time zones. */
+  exists?: boolean;
 }
 
 /**
@@ -83,8 +86,10 @@ interface ChainOrigin {
  */
 export async function planTestnet(
   description: TestnetDescription,
-  { timeMs, protocol, keepsCalendar = false, oneOracleKey }: ChainOrigin,
+  { timeMs, protocol, keepsCalendar = false, oneOracleKey, exists = false }: ChainOrigin,
 ): Promise<Manifest> {
+  if (!exists) requireIanaZonesIn([description.community?.plan.file, description.priceOptions]);
+
   const { config = null, objective, policyFile } = description;
   const chain = {
     preset: choosePreset(description),

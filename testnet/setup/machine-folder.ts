@@ -3,7 +3,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { genesisFromJson } from '../../node/chain/protocol/genesis-file.ts';
 import type { Genesis } from '../../node/chain/protocol/types.ts';
 import { genesisVersion } from '../../node/chain/protocol/versions.ts';
 import { genesisFileText } from '../../node/daemon/setup/node-folder.ts';
@@ -17,7 +16,7 @@ import {
   type ManifestNode,
   processesOf,
 } from '../../node/inputs/community/manifest.ts';
-import { readManifest, writeManifest } from '../../node/inputs/community/manifest-file.ts';
+import {readStoredGenesis,keepStoredHolidays, readManifest, writeManifest } from '../../node/inputs/community/manifest-file.ts';
 import { HOME_MODEL_FILE, writeHomeModel } from '../../node/inputs/community/model-file.ts';
 import { writeTestnetFile } from '../../node/inputs/community/testnet-file.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';
@@ -90,11 +89,6 @@ function folderInUseError(path: string, problem: string): WattmeshError {
   });
 }
 
-function readStoredGenesis(root: string): Genesis | null {
-  const path = dataFolder(root).genesis;
-  return existsSync(path) ? genesisFromJson(readFileSync(path, 'utf8')).genesis : null;
-}
-
 /** Reconstructs the manifest of a folder from a release that stored none, using only the options of that release. */
 function planEarlierFolder(
   { preset, config = null, seed }: TestnetDescription,
@@ -121,10 +115,11 @@ async function planFolders(options: MachineFolderOptions, isProcess = false): Pr
   const keepsCalendar = options.keepCalendar ?? (existing?.prices != null && existing.date === undefined);
   const oneOracleKey = options.oneOracleKey ?? existing?.nodes.every(({ extraOracles }) => !extraOracles);
 
-  const manifest = await planTestnet(
+  const planned = await planTestnet(
     { ...options, warmUpDays, protectMembers },
-    { timeMs, protocol, keepsCalendar, oneOracleKey },
+    { timeMs, protocol, keepsCalendar, oneOracleKey, exists: existing !== null },
   );
+  const manifest = keepStoredHolidays(planned, dataDir);
   const places = placeNodes(manifest, options);
   if (existing === null) return { manifest, places };
 

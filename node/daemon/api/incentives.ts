@@ -1,5 +1,6 @@
 /** Lists announced incentives, and describes an announcement for its signers. */
 
+import { formatLocalTime } from '../../platform/time/local-time.ts';
 import {
   capRates,
   computeIncentiveCaps,
@@ -71,7 +72,7 @@ export function formatAnnouncement(
   }
 
   const timeOf = (step: number) =>
-    new Date(calendarMs(genesis, step)).toLocaleString('sv', { timeZone }).slice(0, 16);
+    formatLocalTime(calendarMs(genesis, step), timeZone);
   return runs.map(
     ({ first, end, text }) =>
       `steps ${first} to ${end - 1}, ${timeOf(first)} to ${timeOf(end)} ${timeZone}: ${text}`,

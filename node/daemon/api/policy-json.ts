@@ -1,5 +1,7 @@
 /** Converts policies to and from their RPC form. */
 
+import { localeOf } from '../../chain/protocol/locale.ts';
+import { findZoneProblem } from '../../platform/time/zone-names.ts';
 import { sharingTerms } from '../../chain/market/sharing/terms.ts';
 import { accountName } from '../../chain/protocol/accounts.ts';
 import type { PendingPolicy } from '../../chain/protocol/state.ts';
@@ -7,7 +9,6 @@ import { type Policy, SHARING_KEYS, type SharingTerms, type Tariff } from '../..
 import { rulesOfStep } from '../../chain/protocol/versions.ts';
 import { bandOfRow } from '../../inputs/tariffs/bands.ts';
 import { localRow, localTermsOf } from '../../inputs/tariffs/local-row.ts';
-import { isTimeZone } from '../../platform/time/time-zone.ts';
 import { genesisOf, type NodeAccess, tipState } from '../access/node-access.ts';
 import { invalidParams } from '../rpc/errors.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
@@ -89,9 +90,11 @@ export function applyPolicyChange(access: NodeAccess, policy: Policy, change: Po
   const { bands, local, ...others } = tariff ?? {};
   // Local terms can only be encoded after sharing terms.
   const { sharing = local && {}, ...tariffRest } = others;
-  if (local !== undefined && !isTimeZone(local.timeZone)) {
-    throw invalidParams('tariff.local.timeZone: expected an IANA name, such as Europe/Dublin');
-  }
+
+  // A chain keeps the name that it has.
+  const isNewZone = local !== undefined && local.timeZone !== localeOf(policy).timeZone;
+  const found = isNewZone ? findZoneProblem(local.timeZone) : null;
+  if (found !== null) throw invalidParams(`tariff.local.timeZone: ${found.problem}: ${found.remedy}`);
 
   return {
     ...policy,

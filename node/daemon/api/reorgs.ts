@@ -1,4 +1,5 @@
 /** Queries of the reorganisations that this node remembers. */
+import { formatLocalTime } from '../../platform/time/local-time.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { countText } from '../../platform/util/text.ts';
 import type { NodeAccess } from '../access/node-access.ts';
@@ -55,7 +56,7 @@ export function explainDeletedBlock(access: NodeAccess, wanted: string): Wattmes
 
   const { height, author, transactionCount } = orphan.block;
   const { atMs, depth, fork } = orphan.reorg;
-  const time = `${new Date(atMs).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
+  const time = `${formatLocalTime(atMs, 'UTC', 'second')} UTC`;
   return new WattmeshError({
     code: 'BLOCK_NOT_FOUND',
     message: `block ${wanted} was orphaned, and has been deleted: it stood at height ${height}, was mined by ${nameOf(author)}, and held ${countText(transactionCount, 'transaction')}. It was replaced at ${time}, when this node dropped ${countText(depth, 'block')} above height ${fork.height}`,

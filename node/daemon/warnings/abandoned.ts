@@ -1,12 +1,13 @@
 /** Warnings and notices after the node has abandoned a branch for a deep fork. */
 
+import { formatLocalTime } from '../../platform/time/local-time.ts';
 import { DAY_MS } from '../../platform/util/time.ts';
 import type { Warning, WarningReport } from '../rpc/schema/warnings.ts';
 import { type AbandonedSummary, readSummaries, SUMMARY_FILE } from '../store/chain/deep-fork/summary.ts';
 
 const NOTICE_MS = 14 * DAY_MS;
 
-const minuteOf = (ms: number): string => `${new Date(ms).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
+const minuteOf = (ms: number): string => `${formatLocalTime(ms, 'UTC')} UTC`;
 
 function describe({ forkedAtMs, switchedAtMs, blocks, dropped }: AbandonedSummary): string {
   const period = `from ${minuteOf(forkedAtMs)} to ${minuteOf(switchedAtMs)}`;

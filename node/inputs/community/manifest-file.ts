@@ -1,6 +1,12 @@
 /** Reads and writes the whole manifest of a testnet. */
+import { existsSync, readFileSync } from 'node:fs';
+import { STORED_HOLIDAYS } from './file/plan.ts';
+import { placeOfRule } from '../tariffs/holidays.ts';
+import { type Genesis } from '../../chain/protocol/types.ts';
+import { genesisFromJson } from '../../chain/protocol/genesis-file.ts';
+import { dataFolder } from '../config/data-folder.ts';
 import { writeFileAtomic } from '../../platform/files/atomic-write.ts';
-import { manifestPath, parseManifestAs, readManifestAs } from './folder.ts';
+import {nodeFolder, manifestPath, parseManifestAs, readManifestAs } from './folder.ts';
 import { Manifest } from './manifest.ts';
 
 /** Throws MANIFEST_DAMAGED. */
@@ -8,9 +14,30 @@ export function parseManifest(text: string, path: string): Manifest {
   return parseManifestAs(Manifest, text, path);
 }
 
+/** Null if the data folder has none. */
+export function readStoredGenesis(dataDir: string): Genesis | null {
+  const path = dataFolder(dataDir).genesis;
+  return existsSync(path) ? genesisFromJson(readFileSync(path, 'utf8')).genesis : null;
+}
+
+/**
+ * Gives a manifest the holidays of the genesis in `dir`, which is a testnet's folder or a node's. A place's holidays
+ * come from a library whose later releases correct them, so its rules alone may give another genesis.
+ */
+export function keepStoredHolidays(manifest: Manifest, dir: string): Manifest {
+  const { community, nodes } = manifest;
+  if (!community?.file.tariff.holidays?.some((rule) => placeOfRule(rule) !== null)) return manifest;
+
+  const folders = [dir, ...nodes.map(({ name }) => nodeFolder(dir, name))];
+  const holder = folders.find((folder) => existsSync(dataFolder(folder).genesis));
+  const holidays = holder && readStoredGenesis(holder)!.policy.tariff.local?.calendar.holidays;
+  return holidays ? { ...manifest, community: { ...community, [STORED_HOLIDAYS]: holidays } } : manifest;
+}
+
 /** Null if `dir` holds no testnet. Throws MANIFEST_DAMAGED. */
 export function readManifest(dir: string): Manifest | null {
-  return readManifestAs(Manifest, dir);
+  const manifest = readManifestAs(Manifest, dir);
+  return manifest && keepStoredHolidays(manifest, dir);
 }
 
 /** Atomically replaces the manifest of the testnet in `dir`. */

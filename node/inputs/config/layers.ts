@@ -1,4 +1,5 @@
 /** The configuration of a node from its layers: defaults < file < environment < command line. */
+import { findZoneProblemIn } from '../../platform/time/zone-names.ts';
 import { existsSync } from 'node:fs';
 import * as z from 'zod';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../platform/files/read-file.ts';
@@ -162,24 +163,39 @@ export function withSettings(config: NodeConfig, settings: readonly string[]): N
   return applyLayers(file, { path: 'node.json', env: {}, settings }).config;
 }
 
+/** Only `node.json` may hold a zone's stored name. */
+function requireIanaZone(setting: string, value: unknown, origin: Origin): void {
+  const found = findZoneProblemIn({ [setting.split('.').at(-1)!]: value });
+  if (found === null) return;
+
+  const details = { setting, origin: origin.layer };
+  throw invalid(`${originText(origin)}: ${setting}: ${found.problem}`, found.remedy, details);
+}
+
 function applyLayers(
   { value, lines }: ReturnType<typeof readFile>,
   { path, env, settings }: ConfigLayers,
 ): LayeredConfig {
   const origins = new Map<string, Origin>();
   for (const at of pathsOf(value)) origins.set(at, { layer: 'file', path, line: lineOf(lines, at) });
+
+  const override = (setting: string, text: string, origin: Origin): void => {
+    const given = parsed(setting, text);
+    requireIanaZone(setting, given, origin);
+    put(value, setting, given);
+    origins.set(setting, origin);
+  };
   for (const setting of SETTINGS.keys()) {
     const variable = variableOf(setting);
     const text = env[variable];
     if (text === undefined) continue;
-    put(value, setting, parsed(setting, text));
-    origins.set(setting, { layer: 'environment', variable });
+    override(setting, text, { layer: 'environment', variable });
   }
   for (const given of settings) {
     const [setting, text] = parseSetting(given);
-    put(value, setting, parsed(setting, text));
-    origins.set(setting, { layer: 'flag', setting });
+    override(setting, text, { layer: 'flag', setting });
   }
+
   const result = NodeConfig.safeParse(value);
   if (result.success)
     return { config: origins.has('p2p.host') ? result.data : withDefaultHost(result.data), origins };

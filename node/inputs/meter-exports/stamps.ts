@@ -1,4 +1,5 @@
 /** Decides which end of its interval a timestamp marks when neither a heading nor the layout says so. */
+import { formatTimeOfDay } from '../../platform/time/local-time.ts';
 import { offsetMsAt } from '../../platform/time/time-zone.ts';
 import { DAY_MS, HOUR_MS } from '../../platform/util/time.ts';
 import { timeOfDay } from './daylight.ts';
@@ -25,7 +26,7 @@ function byRegister(file: ProfileFile, columns: readonly Column[]): Stamp | unde
   return undefined;
 }
 
-const clockText = (ms: number): string => new Date(ms).toISOString().slice(11, 16);
+const clockText = (ms: number): string => formatTimeOfDay(ms, 'UTC');
 
 /** Downloads cover whole days: starts run from 00:00 to 23:45, and ends from 00:15 to 00:00. */
 function byEdges(firstMs: number, lastMs: number, stepMs: number): Stamp & { votes: number } {

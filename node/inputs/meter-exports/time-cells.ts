@@ -1,4 +1,5 @@
 /** Time formats that can only be interpreted from neighbouring cells. */
+import { formatIsoTime } from '../../platform/time/local-time.ts';
 import { isDeepStrictEqual } from 'node:util';
 import { DAY_MS, MINUTE_MS } from '../../platform/util/time.ts';
 import { hasDatedRows, type Table } from '../tables/layout.ts';
@@ -80,7 +81,7 @@ export function toWholeMinute(cell: Cell): Cell {
   const ms = SERIAL.test(String(cell)) ? EXCEL_EPOCH_MS + minutesOf(cell) * MINUTE_MS : isoMs;
   return Number.isNaN(ms)
     ? cell
-    : new Date(Math.round(ms / MINUTE_MS) * MINUTE_MS).toISOString().slice(0, 16);
+    : formatIsoTime(Math.round(ms / MINUTE_MS) * MINUTE_MS, 'UTC');
 }
 
 /** Whether numbers advance by a meter's interval, which the readings of a register do not. */

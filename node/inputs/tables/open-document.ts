@@ -1,5 +1,6 @@
 /** Reads the cell values of an OpenDocument spreadsheet (.ods), whose sheets are all in one part. */
 
+import {formatTimeOfDay, formatIsoTime } from '../../platform/time/local-time.ts';
 import { DAY_MS } from '../../platform/util/time.ts';
 import { markMerged } from './merged-cells.ts';
 import {
@@ -39,7 +40,7 @@ function readDate(text: string): string {
 
   // Date.parse turns 31 February into March.
   if (Number.isNaN(ms) || new Date(ms).getUTCDate() !== Number(text.slice(8, 10))) return text;
-  return new Date(Math.round(ms / 1000) * 1000).toISOString().slice(0, 19);
+  return formatIsoTime(Math.round(ms / 1000) * 1000, 'UTC', 'second');
 }
 
 /** A cell in a time format is stored as a duration: since midnight, or since the epoch if it also has a day. */
@@ -53,11 +54,11 @@ function readTime(duration: string, epochMs: number): string | undefined {
   const ms = Number(days) * DAY_MS + 1000 * Math.round(clockSeconds);
   if (ms < 0) return undefined;
   if (ms === DAY_MS) return '24:00';
-  if (ms < DAY_MS) return new Date(ms).toISOString().slice(11, 19);
+  if (ms < DAY_MS) return formatTimeOfDay(ms, 'UTC', 'second');
 
   const date = new Date(epochMs + ms);
   const isTimestamp = date.getUTCFullYear() >= FIRST_YEAR && date.getUTCFullYear() <= 9999;
-  return isTimestamp ? date.toISOString().slice(0, 19) : undefined;
+  return isTimestamp ? formatIsoTime(date.getTime(), 'UTC', 'second') : undefined;
 }
 
 function readCell({ attributes, text }: Element, epochMs: number): SheetCell {

@@ -18,6 +18,8 @@ interface TariffContext extends Locale {
   readonly startMs: number;
   /** Supplies the key, shares, loss protection and reserve; its charges are replaced. */
   readonly sharing?: SharingTerms | undefined;
+  /** Days that replace those of the tariff's rules. */
+  readonly storedHolidays?: number[] | undefined;
 }
 
 function chargesOf(charges: TariffSpec['shared'] = {}) {
@@ -74,8 +76,10 @@ export function seasonTariff(
 
 /** The season in force at the start. Other seasons, monthly charges and the incentive stay off the chain. */
 export function toChainTariff(spec: TariffSpec, context: TariffContext): Tariff {
-  const { timeZone, startMs } = context;
-  const calendar = buildCalendar(timeZone, startMs, spec.holidays ?? []);
+  const { timeZone, startMs, storedHolidays } = context;
+  const calendar = storedHolidays
+    ? { ...buildCalendar(timeZone, startMs, []), holidays: storedHolidays }
+    : buildCalendar(timeZone, startMs, spec.holidays ?? []);
   const { month } = utcTime(startMs + offsetMsOf(calendar, startMs));
   return seasonTariff(spec, month, { ...context, calendar });
 }

@@ -1,4 +1,5 @@
 /** Holiday rules of a tariff: `IT`, `DE-BY`, `12-24`, `2027-03-17`, `easter+1` or `05-last-mon`. */
+import { localDateAt } from '../../platform/time/local-time.ts';
 import { easterDay, holidaysOf } from '../../home/forecast/prices/holidays.ts';
 import { daysFromCivil, utcTime } from '../../platform/util/calendar.ts';
 import { DAY_MS } from '../../platform/util/time.ts';
@@ -42,7 +43,7 @@ function weekdayRule(rule: string): DayTest | null {
 }
 
 /** `YYYY-MM-DD` of a day since 1970-01-01. */
-export const dateOfDay = (day: number): string => new Date(day * DAY_MS).toISOString().slice(0, 10);
+export const dateOfDay = (day: number): string => localDateAt(day * DAY_MS, 'UTC');
 
 /** The code of a country, state or region, such as `DE-BY`; null for other text. `IT` is a built-in rule. */
 export function placeOfRule(text: string): string | null {

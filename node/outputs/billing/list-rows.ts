@@ -1,4 +1,5 @@
 /** The widths and days of the rows of lists and bank tables. */
+import { localDateAt } from '../../platform/time/local-time.ts';
 import { detectDateOrder } from '../../inputs/tables/date-order.ts';
 import { type Row, TableError, textAt } from '../../inputs/tables/table.ts';
 import { type DateOrder, parseTimeCell } from '../../inputs/tables/timestamps.ts';
@@ -22,6 +23,6 @@ export function readDays(source: Omit<Parameters<typeof detectDateOrder>[0], 'da
   });
 
   const order = detectDateOrder({ ...source, dates }, given);
-  const days = dates.map((date) => new Date(date[order]).toISOString().slice(0, 10));
+  const days = dates.map((date) => localDateAt(date[order], 'UTC'));
   return { days, order, isAmbiguous: dates.some(({ dmy, mdy }) => dmy !== mdy) };
 }

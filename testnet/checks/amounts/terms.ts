@@ -2,6 +2,7 @@
  * Compares the chain's tariff with the testnet's description. A community file's tariff is read again here, because the
  * genesis and a check that shared its conversion would share its faults.
  */
+import {formatTimeOfDay, localDateAt } from '../../../node/platform/time/local-time.ts';
 import { type Genesis, Policy, type Tariff } from '../../../node/chain/protocol/types.ts';
 import { presetOf } from '../../../node/inputs/community/configured.ts';
 import type { CommunityPlan } from '../../../node/inputs/community/file/plan.ts';
@@ -94,7 +95,7 @@ function compareBands({ bands }: Tariff, written: Written, month: number): strin
       );
       if (band?.energyMicroEurPerKwh === toMicro(buyPerKwh)) continue;
 
-      const time = new Date(minute * 60_000).toISOString().slice(11, 16);
+      const time = formatTimeOfDay(minute * 60_000, 'UTC');
       const path = `energyMicroEurPerKwh on ${dayName} at ${time}`;
       return findDifference(band?.energyMicroEurPerKwh, toMicro(buyPerKwh), path);
     }
@@ -111,7 +112,7 @@ function compareCalendar({ params, policy }: Genesis, { file }: CommunityPlan, s
   for (let elapsedMs = 0; elapsedMs < steps * stepNominalMs + DAY_MS; elapsedMs += DAY_MS) {
     const utcMs = calendarStartMs + elapsedMs;
     const localMs = utcMs + offsetMsAt(utcMs, file.timeZone);
-    const date = new Date(localMs).toISOString().slice(0, 10);
+    const date = localDateAt(localMs, 'UTC');
     if (localMsOf(policy, utcMs) !== localMs) return `local time on ${date} is not that of ${file.timeZone}`;
 
     const isHoliday = policy.tariff.local!.calendar.holidays.includes(Math.floor(localMs / DAY_MS));

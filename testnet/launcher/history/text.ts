@@ -1,4 +1,5 @@
 /** A history in words, for the terminal and for a chaos report. */
+import {formatTimeOfDay, localDateAt } from '../../../node/platform/time/local-time.ts';
 import { countText } from '../../../node/platform/util/text.ts';
 import type { TestnetEvent, TestnetHistory } from './events.ts';
 import { formatNames } from './names.ts';
@@ -8,8 +9,8 @@ const MAX_NODES_WIDTH = 24;
 /** An event that took longer to reach all its nodes also gets its end. */
 const NOTED_SPREAD_MS = 5000;
 
-const formatDate = (atMs: number): string => new Date(atMs).toISOString().slice(0, 10);
-const formatClock = (atMs: number): string => new Date(atMs).toISOString().slice(11, 19);
+const formatDate = (atMs: number): string => localDateAt(atMs, 'UTC');
+const formatClock = (atMs: number): string => formatTimeOfDay(atMs, 'UTC', 'second');
 
 /** The time, the nodes and the rest of an event. */
 export function formatEvent({ atMs, lastAtMs, nodes, text }: TestnetEvent): [string, string, string] {

@@ -1,4 +1,5 @@
 /** The finding of `wattmesh doctor` about the bugs that the folder's node has met. */
+import { formatLocalTime } from '../../../platform/time/local-time.ts';
 import { join } from 'node:path';
 import { BUGS_FILE, type BugEntry, readBugEntries } from '../../../platform/log/bug-record.ts';
 import { countText } from '../../../platform/util/text.ts';
@@ -8,7 +9,7 @@ const describeBug = ({ error, location }: BugEntry): string =>
   location === null ? error : `${error}, at ${location}`;
 
 function describeStop(bug: BugEntry): string {
-  const time = `${new Date(bug.stoppedAtMs!).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
+  const time = `${formatLocalTime(bug.stoppedAtMs!, 'UTC', 'second')} UTC`;
   const place =
     bug.tipHeight === undefined ? 'before it had opened its chain' : `with its tip at block ${bug.tipHeight}`;
   return `a bug stopped the node at ${time}, ${place}: ${describeBug(bug)}`;

@@ -1,4 +1,5 @@
 /** `wattmesh regulator announce|incentives`. */
+import { formatLocalTime } from '../../../platform/time/local-time.ts';
 import type { Argv } from 'yargs';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
@@ -13,7 +14,7 @@ type Listed = Result<'regulator_listIncentives'>;
 
 /** YYYY-MM-DD HH:MM. */
 const localText = (utcMs: number, timeZone: string): string =>
-  new Date(utcMs).toLocaleString('sv', { timeZone }).slice(0, 16);
+  formatLocalTime(utcMs, timeZone);
 
 function rateOption(name: string, describe: string) {
   const coerce = (given: unknown): number => {

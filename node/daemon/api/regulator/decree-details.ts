@@ -1,5 +1,6 @@
 /** Describes a decree's effects as text for its signers. */
 
+import { formatLocalTime } from '../../../platform/time/local-time.ts';
 import { referenceHex } from '../../../chain/market/postings.ts';
 import { readAdmission } from '../../../chain/market/rules/joining.ts';
 import { calendarMs } from '../../../chain/market/windows.ts';
@@ -43,7 +44,7 @@ function formatAmendment(genesis: Genesis, state: StateStore, amendment: Amendme
   const { pvWp, batteryWh, connectionW, creditLimitNanoEur, meterKey, leaveStep } = selectedFields(amendment);
   const leaves = leaveStep !== undefined && leaveStep !== NEVER;
   const { timeZone } = localeOf(state.policy());
-  const timeOf = (step: number) => new Date(calendarMs(genesis, step)).toLocaleString('sv', { timeZone });
+  const timeOf = (step: number) => formatLocalTime(calendarMs(genesis, step), timeZone, 'second');
   const isMiner = state.miners().some(({ member }) => member === amendment.member);
 
   return [

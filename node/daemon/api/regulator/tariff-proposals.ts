@@ -1,5 +1,7 @@
 /** Turns a proposed tariff or calendar into the payload of a `policy` transaction. */
 
+import { findZoneProblem } from '../../../platform/time/zone-names.ts';
+import { isSameTimeZone } from '../../../platform/time/time-zone.ts';
 import { sharingTerms } from '../../../chain/market/sharing/terms.ts';
 import { calendarMs } from '../../../chain/market/windows.ts';
 import { type Locale, localeOf } from '../../../chain/protocol/locale.ts';
@@ -31,15 +33,21 @@ const MAX_YEARS_AHEAD = 5;
 /** Chooses a tariff's time zone and currency. They can be set only once: balances and closed months depend on them. */
 function chooseLocale(policies: readonly Policy[], proposal: Proposal): Locale {
   const fixed = policies.find(({ tariff }) => tariff.local !== undefined);
-  const locale = { ...localeOf(fixed ?? policies[0]!) };
+  const locale = localeOf(fixed ?? policies[0]!);
   if (proposal.kind === 'calendar') return locale;
 
-  for (const key of ['timeZone', 'currency'] as const) {
-    const given = proposal[key] ?? locale[key];
-    if (fixed !== undefined && given !== locale[key]) {
-      throw invalidParams(`${key}: this community uses ${locale[key]}, not ${given}`);
-    }
-    locale[key] = given;
+  const { timeZone = locale.timeZone, currency = locale.currency } = proposal;
+  if (fixed === undefined) {
+    const found = findZoneProblem(timeZone);
+    if (found !== null) throw invalidParams(`timeZone: ${found.problem}: ${found.remedy}`);
+    return { ...locale, timeZone, currency };
+  }
+
+  if (!isSameTimeZone(timeZone, locale.timeZone)) {
+    throw invalidParams(`timeZone: this community uses ${locale.timeZone}, not ${timeZone}`);
+  }
+  if (currency !== locale.currency) {
+    throw invalidParams(`currency: this community uses ${locale.currency}, not ${currency}`);
   }
 
   return locale;

@@ -1,4 +1,5 @@
 /** An oracle's temperatures from the weather service, prefetched because an oracle cannot wait for a response. */
+import { localDateAt } from '../../../platform/time/local-time.ts';
 import type { WeatherClient, WeatherReport } from '../../../inputs/feeds/weather/client.ts';
 import { DAY_MS, HOUR_MS } from '../../../platform/util/time.ts';
 import type { ObservationSource, PriceProblem } from './oracle.ts';
@@ -25,7 +26,7 @@ export interface WeatherObservations extends ObservationSource {
   settled(): Promise<void>;
 }
 
-const dateOf = (utcMs: number): string => new Date(utcMs).toISOString().slice(0, 10);
+const dateOf = (utcMs: number): string => localDateAt(utcMs, 'UTC');
 
 /** Temperature at an instant between two hours that are known, CentiC, rounded to the nearest. */
 function interpolate(hours: ReadonlyMap<number, number>, utcMs: number): number | null {

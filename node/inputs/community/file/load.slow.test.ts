@@ -188,7 +188,7 @@ it.each([
   [{ load: { ...B, file: 'later.csv' } }, {}, /line 3: .*not overlap.*later\.csv.*a\.csv/, /same period/],
   [{ load: B, import: B }, {}, /line 3: .*cannot be combined/, /either/],
   [{ battery: { kwh: 5, roundTripEfficiency: 90 } }, {}, /line 3: .*roundTripEfficiency/, /fraction/],
-  [{}, { timeZone: 'Europe/Turin' }, /line 1: timeZone: "Europe\/Turin": unknown time zone/, /IANA/],
+  [{}, { timeZone: 'Europe/Turin' }, /line 1: timeZone: "Europe\/Turin" is not an IANA/, /Europe\/Rome/],
   [{}, { stepMinutes: 20 }, /line 1: stepMinutes/, /15, 30, 60/],
   [{}, { tariff: undefined }, /line 1: tariff: is missing/, /buyPerKwh/],
   [{}, { period: { from: '2030-01-01' } }, /line 1: period: does not overlap/, /within the data/],

@@ -24,7 +24,7 @@ import { listModelWarnings } from './member-rows.ts';
 import { type Coverage, requireCoverage, stepGridOf } from './period.ts';
 import type { LoadedCommunity } from './plan.ts';
 import { priceOptionsOf } from './prices.ts';
-import { type CommunitySource, readCommunityFile } from './read.ts';
+import {type ReadOptions, type CommunitySource, readCommunityFile } from './read.ts';
 import { createHomeFitter, describeSite, findMemberClimate } from './typical-home.ts';
 import { tariffsOf, unusedChoiceWarnings, unusedKeyWarnings } from './unused-keys.ts';
 import { readWeather, weatherSeries } from './weather.ts';
@@ -85,7 +85,7 @@ function checkLocation(
 }
 
 /** Options of the run that the file is checked against. */
-export interface RunOptions {
+export interface RunOptions extends ReadOptions {
   readonly steps?: number | undefined;
   /** A price file that replaces the community's. */
   readonly prices?: string | undefined;
@@ -181,7 +181,7 @@ export interface OpenCommunity {
 
 /** Throws as `loadCommunity`. */
 export function openCommunity(given: string | object, run: RunOptions = {}): OpenCommunity {
-  const written = readCommunityFile(given);
+  const written = readCommunityFile(given, run);
   const notices = new Set([...(written.warnings ?? []), ...listModelWarnings(written.rowNotes)]);
   const notify: Warn = (notice) => void notices.add(notice);
   const today = assumeLocation(attachDownloads(written, notify));

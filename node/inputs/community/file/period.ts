@@ -1,6 +1,6 @@
 /** The period that a community file covers. */
 
-import { localDayStartUtcMs, nextDate } from '../../../platform/time/local-time.ts';
+import {formatIsoTime, localDayStartUtcMs, nextDate } from '../../../platform/time/local-time.ts';
 import { offsetMsAt } from '../../../platform/time/time-zone.ts';
 import { DAY_MS, MINUTE_MS } from '../../../platform/util/time.ts';
 import type { StepGrid } from '../../meter-exports/resample.ts';
@@ -21,7 +21,7 @@ const SYNTHETIC_START = '2025-01-01';
 const MAX_MEMBER_STEPS = 40_000_000;
 
 function rangeText({ startMs, endMs }: Period, timeZone: string): string {
-  const local = (ms: number) => new Date(ms + offsetMsAt(ms, timeZone)).toISOString().slice(0, 16);
+  const local = (ms: number) => formatIsoTime(ms, timeZone);
   return `${local(startMs)} to ${local(endMs)}`.replaceAll('T', ' ');
 }
 

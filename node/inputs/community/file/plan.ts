@@ -21,7 +21,11 @@ export const CommunityPlan = z.strictObject({
   steps: z.int().min(1),
   homes: z.array(Home),
 });
-export type CommunityPlan = z.infer<typeof CommunityPlan>;
+
+/** The holidays in an existing testnet's genesis. A symbol, so that no manifest stores or sends them. */
+export const STORED_HOLIDAYS = Symbol('stored holidays');
+
+export type CommunityPlan = z.infer<typeof CommunityPlan> & { [STORED_HOLIDAYS]?: number[] };
 
 export interface LoadedCommunity {
   readonly plan: CommunityPlan;
@@ -52,14 +56,16 @@ export const basePresetOf = ({ homes }: CommunityPlan): string =>
   homes.length > MAX_FULL_NODES ? 'turin-100' : 'demo';
 
 /** The plan's terms, with default agents and no grant or credit limit unless the file sets one. Throws USAGE. */
-export function plannedPreset({ file, startMs, steps }: CommunityPlan, base: Preset): Preset {
+export function plannedPreset(plan: CommunityPlan, base: Preset): Preset {
   if (base.protocol === BASE_VERSION) {
     throw usageError(
       `a community file cannot run on protocol ${BASE_VERSION}`,
       'omit --protocol and --preset',
     );
   }
+
+  const { file, startMs, steps } = plan;
   const { household: _agents, ...chain } = base;
   const community = { ...base.community, creditLimitNanoEur: MAX_GENESIS_NANO_EUR };
-  return termsOf(file, { ...chain, community, grantNanoEur: 0n, steps }, startMs);
+  return termsOf(file, { ...chain, community, grantNanoEur: 0n, steps }, startMs, plan[STORED_HOLIDAYS]);
 }

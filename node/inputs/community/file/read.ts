@@ -1,4 +1,5 @@
 /** Reads and validates a community file and its members' spreadsheet, without the data files that it names. */
+import { findZoneProblemIn } from '../../../platform/time/zone-names.ts';
 import { dirname, isAbsolute, join } from 'node:path';
 import type * as z from 'zod';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../platform/files/read-file.ts';
@@ -134,9 +135,22 @@ function expandMembers(parsed: CheckedFile<unknown>): Omit<CommunitySource, 'fil
   return { ...sheet, path, file: { ...file, members }, fail, membersPath, copyWarnings, warnings };
 }
 
+export interface ReadOptions {
+  /** The file may describe an existing testnet, which keeps a zone's name that new input may not have. */
+  readonly allowsStoredZones?: boolean | undefined;
+}
+
+function requireIanaZones({ file, fail }: CheckedFile<unknown>): void {
+  const found = findZoneProblemIn(file);
+  if (found !== null) throw fail(found.path, found.problem, found.remedy);
+}
+
 /** Takes the file's path or its content. Throws CONFIG_INVALID. */
-export function readCommunityFile(given: string | object): CommunitySource {
-  const source = expandMembers(typeof given === 'string' ? parseFile(given) : adoptContent(given));
+export function readCommunityFile(given: string | object, options: ReadOptions = {}): CommunitySource {
+  const parsed = typeof given === 'string' ? parseFile(given) : adoptContent(given);
+  if (!options.allowsStoredZones) requireIanaZones(parsed);
+
+  const source = expandMembers(parsed);
   const { path } = source;
   const { readings, ...file } = checkFile(source, () => WrittenFile).file;
 

@@ -1,4 +1,5 @@
 /** Request and reply formats of the day-ahead price services. */
+import {localDateAt, formatIsoTime } from '../../../platform/time/local-time.ts';
 import { TableError } from '../../tables/table.ts';
 import { energyChartsPrices, type PriceReply } from './energy-charts.ts';
 import { entsoePrices } from './entsoe.ts';
@@ -20,7 +21,7 @@ export function energyChartsService(
   zone: ZoneCodes,
   endpoint = 'https://api.energy-charts.info/price',
 ): PriceService {
-  const dateOf = (utcMs: number) => new Date(utcMs).toISOString().slice(0, 10);
+  const dateOf = (utcMs: number) => localDateAt(utcMs, 'UTC');
   return {
     name: `${endpoint} (${zone.name})`,
     // Dates are local to the zone, and the end date is included, so they cover the UTC days.
@@ -36,7 +37,7 @@ export function entsoeService(
   token: string,
   endpoint = 'https://web-api.tp.entsoe.eu/api',
 ): PriceService {
-  const minuteOf = (utcMs: number) => new Date(utcMs).toISOString().replace(/\D/g, '').slice(0, 12);
+  const minuteOf = (utcMs: number) => formatIsoTime(utcMs, 'UTC').replace(/\D/g, '');
   const encodedToken = encodeURIComponent(token);
   return {
     name: `${endpoint} (${zone.name})`,

@@ -1,6 +1,6 @@
 /** The days of a file that a backtest scores. */
 
-import { localDayStartUtcMs } from '../../../platform/time/local-time.ts';
+import {localDateAt, localDayStartUtcMs } from '../../../platform/time/local-time.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { DAY_MS } from '../../../platform/util/time.ts';
 
@@ -26,7 +26,7 @@ interface FileSpan {
 /** Throws DATE_INVALID, FORECAST_PERIOD, FORECAST_HISTORY_SHORT. */
 export function findPeriod({ from, to }: Dates, { path, startDay, days, needed, isUtc }: FileSpan): Period {
   const dayOf = (date: string) => localDayStartUtcMs(date, 'UTC') / DAY_MS - startDay;
-  const dateOf = (day: number) => new Date((startDay + day) * DAY_MS).toISOString().slice(0, 10);
+  const dateOf = (day: number) => localDateAt((startDay + day) * DAY_MS, 'UTC');
   const firstDay = dayOf(from);
   const lastDay = dayOf(to);
   const first = dateOf(0);

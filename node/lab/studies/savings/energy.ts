@@ -1,5 +1,6 @@
 /** Totals of load, imports and shared energy by member, local month and local hour. */
 
+import { localDateAt } from '../../../platform/time/local-time.ts';
 import { calendarMs } from '../../../chain/market/windows.ts';
 import { localClock } from '../../../chain/protocol/locale.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
@@ -43,7 +44,7 @@ export function createEnergyTally(genesis: Genesis) {
   const localTime = (step: number) => {
     const utcMs = calendarMs(genesis, step);
     const { hour, offsetMs } = clock(utcMs);
-    return { hour, date: new Date(utcMs + offsetMs).toISOString().slice(0, 10) };
+    return { hour, date: localDateAt(utcMs + offsetMs, 'UTC') };
   };
 
   const members = genesis.members.map(emptyMember);

@@ -1,5 +1,6 @@
 /** SEPA core direct debits (pain.008.001.08) and credit transfers (pain.001.001.09) for an issue's invoices. */
 
+import { formatIsoTime } from '../../../platform/time/local-time.ts';
 import { sumBy } from '../../../platform/util/sums.ts';
 import { escapeMarkup } from '../../../platform/util/text.ts';
 import { centsText } from '../cents.ts';
@@ -163,7 +164,7 @@ export function sepaFile(issue: Issue, kind: OrderKind): string | null {
     ['NbOfTxs', String(invoices.length)],
     ['CtrlSum', centsText(sumBy(invoices, (invoice) => Math.abs(orderedCents(invoice))))],
   ];
-  const created = `${new Date(issue.issuedAtMs).toISOString().slice(0, 19)}Z`;
+  const created = `${formatIsoTime(issue.issuedAtMs, 'UTC', 'second')}Z`;
   const document: Element = [
     `Document xmlns="urn:iso:std:iso:20022:tech:xsd:${schema}"/${root}`,
     ['GrpHdr', ['MsgId', id], ['CreDtTm', created], ...totals, ['InitgPty/Nm', name]],

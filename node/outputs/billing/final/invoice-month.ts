@@ -1,5 +1,6 @@
 /** Reads a chain month for its invoices, and guards against billing it twice or before it is booked. */
 
+import { isSameTimeZone } from '../../../platform/time/time-zone.ts';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { localDayStartUtcMs } from '../../../platform/time/local-time.ts';
@@ -48,7 +49,7 @@ function checkBooks({ books, source }: IssueRequest, own: string | null, period:
       'begin invoices with the next open month; they take over the balances and later corrections',
     );
   const { currency, timeZone } = source.file;
-  if (currency !== period.currency || timeZone !== period.timeZone)
+  if (currency !== period.currency || !isSameTimeZone(timeZone, period.timeZone))
     throw billingError(
       'BILLING_MISMATCH',
       `${source.path} is in ${currency} and ${timeZone}, but the chain in ${period.currency} and ${period.timeZone}`,
