@@ -61,6 +61,10 @@ jobs:
         with:
           init-shell: none
           post-cleanup: none
+      # The verifier and the Python example need a newer Python than Debian's.
+      - uses: actions/setup-python@v6
+        with:
+          python-version: '3.15'
       # The stage `home-assistant` installs the few programs that it needs by itself.
       - run: .ci/run ${{ matrix.stage != 'home-assistant' && 'tools' || '' }} install "$STAGE"
         env:

@@ -1,8 +1,8 @@
 /** Parses the command line, and turns mistakes into usage errors with a remedy. */
 
-import { requireIanaZonesIn } from '../platform/time/zone-names.ts';
 import yargs, { type Argv } from 'yargs';
 import { Parser } from 'yargs/helpers';
+import { requireIanaZonesIn } from '../platform/time/zone-names.ts';
 import { WattmeshError } from '../platform/util/errors.ts';
 import { usageError } from '../platform/util/usage-error.ts';
 import { VERSION } from '../platform/util/version.ts';

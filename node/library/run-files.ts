@@ -1,5 +1,5 @@
 /** Loads the files that a run's options name, for commands and library functions alike. */
-import { requireIanaZonesIn } from '../platform/time/zone-names.ts';
+
 import { loadController } from '../daemon/roles/member/controller-file.ts';
 import { loadPolicyFile } from '../daemon/roles/policy/file.ts';
 import { configWarnings, readConfig } from '../inputs/community/configured.ts';
@@ -8,6 +8,7 @@ import { type LoadedCommunity, memberNames } from '../inputs/community/file/plan
 import { type PolicyChoice, policyChoiceOf } from '../inputs/community/policy-choice.ts';
 import type { RunOptions } from '../inputs/community/run-option-lists.ts';
 import { pickReadOptions } from '../inputs/feeds/wholesale/options.ts';
+import { requireIanaZonesIn } from '../platform/time/zone-names.ts';
 
 /** The kit also takes a community file's content. */
 type GivenOptions = Omit<RunOptions<'simulate'>, 'community'> & { community?: string | object | undefined };

@@ -18,7 +18,7 @@ const ROOT = resolve(import.meta.dirname, '../..');
 /** Debian 13, for QEMU and the C library. */
 const SUITE = 'trixie';
 const KEYRING = '/usr/share/keyrings/debian-archive-keyring.gpg';
-/** The core of a Raspberry Pi 4. */
+/** The core of a Raspberry Pi 4. Unlike a Pi, QEMU gives it the AES and SHA-2 instructions. */
 const CPU = 'cortex-a72';
 const PROGRAM_FILES = ['package.json', 'package-lock.json', '.npmrc', 'dist'];
 

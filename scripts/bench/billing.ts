@@ -1,8 +1,9 @@
 /** Closing a month of 200 members at 15-minute steps, PDFs included, compared with parsing its input files. */
-import { formatIsoTime } from '../../node/platform/time/local-time.ts';
+
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ProfileReader } from '../../node/inputs/meter-exports/reader.ts';
+import { formatIsoTime } from '../../node/platform/time/local-time.ts';
 import { assert } from '../../node/platform/util/errors.ts';
 import { QUARTER_MS } from '../../node/platform/util/time.ts';
 import { type Benchmark, compare, cpuTimeMs, withScratch } from './interface.ts';

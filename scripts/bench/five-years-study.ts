@@ -1,7 +1,7 @@
 /** A founded community on the market-only engine, with monthly payments and a monthly change of household. */
 
 import { createHash } from 'node:crypto';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { StateStore } from '../../node/chain/protocol/state-interface.ts';
@@ -47,14 +47,11 @@ export interface YearsResult {
 
 /** Loads a community file without data files, with some of its keys replaced. Throws CONFIG_INVALID. */
 export function loadVariant(path: string, changes: object): LoadedCommunity {
-  const folder = mkdtempSync(join(tmpdir(), 'wattmesh-bench-years-'));
-  try {
-    const variant = join(folder, 'community.json');
-    writeFileSync(variant, JSON.stringify({ ...readCommunityFile(path).file, ...changes }));
-    return loadCommunity(variant);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'wattmesh-bench-years-'));
+  const folder = temporary.path;
+  const variant = join(folder, 'community.json');
+  writeFileSync(variant, JSON.stringify({ ...readCommunityFile(path).file, ...changes }));
+  return loadCommunity(variant);
 }
 
 /** A study has one block per step, so longer steps need longer windows. Those of 15-minute steps stay as they are. */

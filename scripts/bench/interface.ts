@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
@@ -43,10 +43,7 @@ export function compare({ name, value, unit, yardstick }: Omit<Benchmark, 'ratio
 
 /** Runs `use` in a temporary folder, and then deletes the folder. */
 export async function withScratch<T>(use: (dir: string) => T | Promise<T>): Promise<T> {
-  const dir = mkdtempSync(join(tmpdir(), 'wattmesh-bench-'));
-  try {
-    return await use(dir);
-  } finally {
-    rmSync(dir, { recursive: true, force: true });
-  }
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'wattmesh-bench-'));
+  const dir = temporary.path;
+  return await use(dir);
 }

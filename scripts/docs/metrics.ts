@@ -7,6 +7,6 @@ export function metricsPage(): string {
   return page('Metrics', [
     'Prometheus metrics are served at `GET /metrics` on the JSON-RPC port; a members-only node asks for its [read key](../SECURITY.md#the-read-key). Values are read at every scrape; counters reset when the process restarts.',
     table(['Name', 'Kind', 'Meaning'], rows),
-    'The `prom-client` process metrics (CPU, memory, event loop, garbage collection) are also exported, with the prefix `wattmesh_`.',
+    "The Prometheus client's process metrics (CPU, memory, event loop, garbage collection) are also exported, with the prefix `wattmesh_`.",
   ]);
 }

@@ -14,25 +14,21 @@ export async function photographPages(assistant: Assistant, folder: string): Pro
 
   const path = findBrowser();
   assert(path, 'install chromium, or set WATTMESH_BROWSER');
-  const browser = await launchBrowser(path);
+  await using browser = await launchBrowser(path);
 
-  try {
-    const page = await browser.newPage({ viewport: { width: 1100, height: 760 } });
-    page.setDefaultTimeout(PATIENCE_MS);
+  const page = await browser.newPage({ viewport: { width: 1100, height: 760 } });
+  page.setDefaultTimeout(PATIENCE_MS);
 
-    await page.goto(`${ORIGIN}/config/devices/device/${device.id}`);
-    await page.locator('input[name=username]').fill(OWNER.username);
-    await page.locator('input[name=password]').fill(OWNER.password);
-    await page.keyboard.press('Enter');
+  await page.goto(`${ORIGIN}/config/devices/device/${device.id}`);
+  await page.locator('input[name=username]').fill(OWNER.username);
+  await page.locator('input[name=password]').fill(OWNER.password);
+  await page.keyboard.press('Enter');
 
-    await page.getByText('Grid set-point').first().waitFor();
-    await page.getByText('4,210.').first().waitFor();
-    await page.screenshot({ path: join(folder, 'device.png'), animations: 'disabled' });
+  await page.getByText('Grid set-point').first().waitFor();
+  await page.getByText('4,210.').first().waitFor();
+  await page.screenshot({ path: join(folder, 'device.png'), animations: 'disabled' });
 
-    await page.goto(`${ORIGIN}/energy`);
-    await page.getByText('Energy distribution').filter({ visible: true }).first().waitFor();
-    await page.screenshot({ path: join(folder, 'energy.png'), animations: 'disabled' });
-  } finally {
-    await browser.close();
-  }
+  await page.goto(`${ORIGIN}/energy`);
+  await page.getByText('Energy distribution').filter({ visible: true }).first().waitFor();
+  await page.screenshot({ path: join(folder, 'energy.png'), animations: 'disabled' });
 }

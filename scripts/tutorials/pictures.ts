@@ -26,14 +26,10 @@ async function inBrowser(
   const program = findBrowser();
   if (program === null) throw new Error('no browser; install Chromium or set WATTMESH_BROWSER');
 
-  const browser = await launchBrowser(program);
-  try {
-    const page = await browser.newPage({ viewport: { width, height } });
-    page.setDefaultTimeout(300_000);
-    await use(page);
-  } finally {
-    await browser.close();
-  }
+  await using browser = await launchBrowser(program);
+  const page = await browser.newPage({ viewport: { width, height } });
+  page.setDefaultTimeout(300_000);
+  await use(page);
 }
 
 const PICTURES: Record<string, (reader: Reader, path: string) => Promise<void> | void> = {

@@ -4,14 +4,11 @@ import {
   LARGE_NETWORK_NODES,
   LEAN_MALLOC,
   LESS_INLINING,
-  listPacedFlags,
   ONE_WORKER_THREAD,
+  PACED_FLAGS,
   SEMI_SPACE_MB,
   SERIAL_SCAVENGE,
 } from '../../node/platform/util/runtime-settings.ts';
-
-/** A little above what the process holds once it has started. */
-const FIRST_COLLECTION_MB = { node: 96, singleProcess: 256 };
 
 export interface Tuning {
   /** Options of Node.js. */
@@ -32,9 +29,8 @@ function listBaseFlags(semiSpaceMb: number): string[] {
 
 export const DEFAULT_TUNING: Tuning = { flags: listBaseFlags(SEMI_SPACE_MB.node) };
 
-export const SINGLE_PROCESS_TUNING: Tuning = {
-  flags: [...listBaseFlags(SEMI_SPACE_MB.shared), ...listPacedFlags(FIRST_COLLECTION_MB.singleProcess)],
-};
+/** One process for all nodes is fastest with V8's defaults. */
+export const SINGLE_PROCESS_TUNING: Tuning = { flags: [] };
 
 function chooseSemiSpaceMb({ nodesInProcess, isPaced }: Load): number {
   if (nodesInProcess === 1) return isPaced ? SEMI_SPACE_MB.pacedNode : SEMI_SPACE_MB.node;
@@ -47,7 +43,7 @@ export function tuneNodeProcess(load: Load): Tuning {
     ...listBaseFlags(chooseSemiSpaceMb(load)),
     LESS_INLINING,
     SERIAL_SCAVENGE,
-    ...(load.isPaced ? listPacedFlags(FIRST_COLLECTION_MB.node) : []),
+    ...(load.isPaced ? PACED_FLAGS : []),
   ];
 
   return isLarge ? { flags: [...flags, HEAP_GROWTH.tight], env: LEAN_MALLOC } : { flags };

@@ -1,6 +1,5 @@
 /** The description of a testnet. The same description gives the same homes and the same day wherever the nodes run. */
 
-import { requireIanaZonesIn } from '../../node/platform/time/zone-names.ts';
 import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { accountName } from '../../node/chain/protocol/accounts.ts';
@@ -27,6 +26,7 @@ import {
 } from '../../node/inputs/community/run-option-lists.ts';
 import { chooseStart } from '../../node/inputs/community/run-start.ts';
 import type { PriceReadOptions } from '../../node/inputs/feeds/wholesale/options.ts';
+import { requireIanaZonesIn } from '../../node/platform/time/zone-names.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
 
 type LoadedName = 'config' | 'community' | 'controller' | 'seed' | 'protectMembers';

@@ -16,7 +16,12 @@ import {
   type ManifestNode,
   processesOf,
 } from '../../node/inputs/community/manifest.ts';
-import {readStoredGenesis,keepStoredHolidays, readManifest, writeManifest } from '../../node/inputs/community/manifest-file.ts';
+import {
+  keepStoredHolidays,
+  readManifest,
+  readStoredGenesis,
+  writeManifest,
+} from '../../node/inputs/community/manifest-file.ts';
 import { HOME_MODEL_FILE, writeHomeModel } from '../../node/inputs/community/model-file.ts';
 import { writeTestnetFile } from '../../node/inputs/community/testnet-file.ts';
 import { dataFolder } from '../../node/inputs/config/data-folder.ts';

@@ -1,6 +1,5 @@
 /** Lists announced incentives, and describes an announcement for its signers. */
 
-import { formatLocalTime } from '../../platform/time/local-time.ts';
 import {
   capRates,
   computeIncentiveCaps,
@@ -14,6 +13,7 @@ import { localeOf } from '../../chain/protocol/locale.ts';
 import type { StateStore } from '../../chain/protocol/state-store.ts';
 import type { Genesis } from '../../chain/protocol/types.ts';
 import { rulesOfState } from '../../chain/protocol/versions.ts';
+import { formatLocalTime } from '../../platform/time/local-time.ts';
 import { genesisOf, type NodeAccess, tipState } from '../access/node-access.ts';
 import type { Result } from '../rpc/schema/methods.ts';
 import { asOf } from './queries.ts';
@@ -71,8 +71,7 @@ export function formatAnnouncement(
     else runs.push({ first: entry.step, end: entry.step + 1, text });
   }
 
-  const timeOf = (step: number) =>
-    formatLocalTime(calendarMs(genesis, step), timeZone);
+  const timeOf = (step: number) => formatLocalTime(calendarMs(genesis, step), timeZone);
   return runs.map(
     ({ first, end, text }) =>
       `steps ${first} to ${end - 1}, ${timeOf(first)} to ${timeOf(end)} ${timeZone}: ${text}`,

@@ -1,14 +1,14 @@
 /** Converts policies to and from their RPC form. */
 
-import { localeOf } from '../../chain/protocol/locale.ts';
-import { findZoneProblem } from '../../platform/time/zone-names.ts';
 import { sharingTerms } from '../../chain/market/sharing/terms.ts';
 import { accountName } from '../../chain/protocol/accounts.ts';
+import { localeOf } from '../../chain/protocol/locale.ts';
 import type { PendingPolicy } from '../../chain/protocol/state.ts';
 import { type Policy, SHARING_KEYS, type SharingTerms, type Tariff } from '../../chain/protocol/types.ts';
 import { rulesOfStep } from '../../chain/protocol/versions.ts';
 import { bandOfRow } from '../../inputs/tariffs/bands.ts';
 import { localRow, localTermsOf } from '../../inputs/tariffs/local-row.ts';
+import { findZoneProblem } from '../../platform/time/zone-names.ts';
 import { genesisOf, type NodeAccess, tipState } from '../access/node-access.ts';
 import { invalidParams } from '../rpc/errors.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';

@@ -1,7 +1,7 @@
 /**
  * Lets a listener ignore an offer to upgrade (RFC 9110, 7.8): Java's client offers HTTP/2 with every request. This uses
  * private members of Node's parser, which upgrades.test.ts covers. The public option `shouldUpgradeCallback` is no
- * substitute: on Node 24 it loses the requests that are pipelined behind an offer.
+ * substitute: it loses the requests that are pipelined behind an offer.
  */
 import { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';

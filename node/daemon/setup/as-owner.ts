@@ -1,15 +1,6 @@
 /** Keeps a command that root runs from leaving files in a data folder that the folder's own user cannot open. */
 
-import {
-  chmodSync,
-  closeSync,
-  existsSync,
-  fstatSync,
-  lstatSync,
-  openSync,
-  realpathSync,
-  statSync,
-} from 'node:fs';
+import { chmodSync, existsSync, fstatSync, lstatSync, realpathSync, statSync } from 'node:fs';
 import { dirname, relative, resolve, sep } from 'node:path';
 import { dataFolder } from '../../inputs/config/data-folder.ts';
 import {
@@ -21,6 +12,7 @@ import {
   nameOwner,
   type Owner,
 } from '../../platform/files/folder-owner.ts';
+import { openFile } from '../../platform/files/open-file.ts';
 import { ENTER, findRefusal, WRITE } from '../../platform/files/path-access.ts';
 import { readFileLimited } from '../../platform/files/read-file.ts';
 import { standIn } from '../../platform/files/stand-in.ts';
@@ -179,14 +171,10 @@ export function writeOutput<T>(path: string, write: () => T, source?: string): T
 
 /** Judges the open file, because its path may meanwhile lead to another. Null if it is not the owner's. */
 function readIfOwned(owner: Owner, path: string, maxBytes: number): Buffer | null {
-  const fd = openSync(path, 'r');
-  try {
-    const stats = fstatSync(fd);
-    const isOwned = stats.uid === owner.uid && stats.isFile();
-    return isOwned && stats.size <= maxBytes ? readFileLimited(fd, maxBytes) : null;
-  } finally {
-    closeSync(fd);
-  }
+  using file = openFile(path, 'r');
+  const stats = fstatSync(file.fd);
+  const isOwned = stats.uid === owner.uid && stats.isFile();
+  return isOwned && stats.size <= maxBytes ? readFileLimited(file.fd, maxBytes) : null;
 }
 
 function readIfAllowed(owner: Owner, path: string, maxBytes: number): Buffer | null {

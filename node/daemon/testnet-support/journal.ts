@@ -1,6 +1,6 @@
 /** What a testnet's node records for the report of a run. It outlives restarts, and does not depend on the log level. */
 
-import { closeSync, existsSync, openSync, readFileSync, readSync, statSync, truncateSync } from 'node:fs';
+import { existsSync, readFileSync, readSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import * as z from 'zod';
@@ -10,6 +10,7 @@ import type { PolicyResult } from '../../home/analytics/kpi/policy.ts';
 import { appendFileAtomic } from '../../platform/files/atomic-write.ts';
 import { BUILD_ID } from '../../platform/files/build-id.ts';
 import { parseJsonLines } from '../../platform/files/json-lines.ts';
+import { openFile } from '../../platform/files/open-file.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import { chainClock } from '../../platform/time/clock.ts';
 import { VERSION } from '../../platform/util/version.ts';
@@ -288,12 +289,8 @@ function readChunk(path: string, offset: number): Buffer {
   if (offset >= Math.min(size, MAX_BYTES)) return Buffer.alloc(0);
 
   const chunk = Buffer.alloc(Math.min(CHUNK_BYTES, size - offset));
-  const file = openSync(path, 'r');
-  try {
-    return chunk.subarray(0, readSync(file, chunk, 0, chunk.length, offset));
-  } finally {
-    closeSync(file);
-  }
+  using file = openFile(path, 'r');
+  return chunk.subarray(0, readSync(file.fd, chunk, 0, chunk.length, offset));
 }
 
 export interface JournalContent {

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import type { LabNode as Answer } from '../rpc/schema/lab.ts';
 import { createNodeWatch } from './survey.ts';
-
-type Answer = Awaited<ReturnType<ReturnType<typeof createNodeWatch>>>[number];
 
 const node = (name: string, state: Answer['state'], height: number | null): Answer => ({
   name,
@@ -26,17 +25,16 @@ describe("the survey of a testnet's nodes", () => {
   it('shows an exited process while another node is unresponsive', async () => {
     const gone = new Set<string>();
     let isPaused = false;
-    let resume = (_: Answer): void => {};
-    const look = createNodeWatch(
-      (name) =>
-        isPaused && name === 'n02'
-          ? new Promise((resolve) => {
-              resume = resolve;
-            })
-          : Promise.resolve(node(name, 'up', 7)),
-      (name) => (gone.has(name) ? node(name, 'down', null) : null),
+    let resume = (_): void => {};
+    const look = createNodeWatch(({ name }) =>
+      isPaused && name === 'n02'
+        ? new Promise((resolve) => {
+            resume = resolve;
+          })
+        : Promise.resolve({ node: node(name, 'up', 7) }),
     );
-    const states = async () => (await look(['n01', 'n02'])).map(({ state, height }) => [state, height]);
+    const list = () => ['n01', 'n02'].map((name) => node(name, gone.has(name) ? 'down' : 'silent', null));
+    const states = async () => (await look(list())).map(({ node }) => [node.state, node.height]);
     expect(await states()).toEqual([
       ['up', 7],
       ['up', 7],
@@ -48,12 +46,21 @@ describe("the survey of a testnet's nodes", () => {
       ['down', null],
       ['up', 7],
     ]);
-    resume(node('n02', 'silent', null));
+    resume({ node: node('n02', 'silent', null) });
     isPaused = false;
     gone.clear();
     await expect.poll(states).toEqual([
       ['up', 7],
       ['up', 7],
     ]);
+  });
+
+  it('keeps what a paused node said of mining, and forgets it once the node is down', async () => {
+    const look = createNodeWatch(async (asked) => ({ node: asked, mining: 'seat 1' }));
+    const readMining = async (listed) => (await look([listed]))[0].mining;
+
+    expect(await readMining(node('n01', 'silent', null))).toBe('seat 1');
+    expect(await readMining({ ...node('n01', 'silent', null), paused: true })).toBe('seat 1');
+    expect(await readMining(node('n01', 'down', null))).toBeUndefined();
   });
 });

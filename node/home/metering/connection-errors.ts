@@ -9,11 +9,14 @@ const REMEDY = 'start the broker, or correct metering.broker, username and passw
 const VERSION_REMEDY = 'set metering.protocolVersion to 4 if the broker speaks only MQTT 3.1.1, or else to 5';
 const TLS_REMEDY =
   "check metering.caFile, certFile and keyFile, and that the broker's certificate names the host in its URL";
+const WEAK_KEY_REMEDY = "replace the broker's certificate: RSA and DH keys need at least 2048 bits";
 
 /** The CONNACK codes of MQTT 3.1.1 and MQTT 5 for a protocol version that the broker does not speak. */
 const VERSION_REFUSALS: readonly unknown[] = [1, 0x84];
 /** The error codes of Node's TLS layer and of OpenSSL's certificate checks. */
 const TLS_CODE = /^ERR_(TLS|SSL|OSSL)_|CERT|^UNABLE_TO_VERIFY_LEAF_SIGNATURE$/;
+/** Node.js has no code of its own for a certificate that OpenSSL finds too weak. */
+const WEAK_KEY_CODE = /^UNSPECIFIED$|_KEY_TOO_SMALL$/;
 
 /** Some brokers hang up on an unknown protocol version, and a TLS port does on plain MQTT. */
 export const CLOSED_UNANSWERED: ConnectionFailure = {
@@ -27,6 +30,7 @@ export function explainConnectionError(error: Error): ConnectionFailure {
   const message = error.message || String(code);
 
   if (VERSION_REFUSALS.includes(code)) return { message, remedy: VERSION_REMEDY };
+  if (WEAK_KEY_CODE.test(String(code))) return { message, remedy: WEAK_KEY_REMEDY };
   return { message, remedy: TLS_CODE.test(String(code)) ? TLS_REMEDY : REMEDY };
 }
 

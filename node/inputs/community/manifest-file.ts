@@ -1,12 +1,12 @@
 /** Reads and writes the whole manifest of a testnet. */
 import { existsSync, readFileSync } from 'node:fs';
-import { STORED_HOLIDAYS } from './file/plan.ts';
-import { placeOfRule } from '../tariffs/holidays.ts';
-import { type Genesis } from '../../chain/protocol/types.ts';
 import { genesisFromJson } from '../../chain/protocol/genesis-file.ts';
-import { dataFolder } from '../config/data-folder.ts';
+import type { Genesis } from '../../chain/protocol/types.ts';
 import { writeFileAtomic } from '../../platform/files/atomic-write.ts';
-import {nodeFolder, manifestPath, parseManifestAs, readManifestAs } from './folder.ts';
+import { dataFolder } from '../config/data-folder.ts';
+import { placeOfRule } from '../tariffs/holidays.ts';
+import { type CommunityPlan, STORED_HOLIDAYS } from './file/plan.ts';
+import { manifestPath, nodeFolder, parseManifestAs, readManifestAs } from './folder.ts';
 import { Manifest } from './manifest.ts';
 
 /** Throws MANIFEST_DAMAGED. */
@@ -31,7 +31,10 @@ export function keepStoredHolidays(manifest: Manifest, dir: string): Manifest {
   const folders = [dir, ...nodes.map(({ name }) => nodeFolder(dir, name))];
   const holder = folders.find((folder) => existsSync(dataFolder(folder).genesis));
   const holidays = holder && readStoredGenesis(holder)!.policy.tariff.local?.calendar.holidays;
-  return holidays ? { ...manifest, community: { ...community, [STORED_HOLIDAYS]: holidays } } : manifest;
+  if (!holidays) return manifest;
+
+  const kept: CommunityPlan = { ...community, [STORED_HOLIDAYS]: holidays };
+  return { ...manifest, community: kept };
 }
 
 /** Null if `dir` holds no testnet. Throws MANIFEST_DAMAGED. */

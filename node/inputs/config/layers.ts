@@ -1,8 +1,9 @@
 /** The configuration of a node from its layers: defaults < file < environment < command line. */
-import { findZoneProblemIn } from '../../platform/time/zone-names.ts';
+
 import { existsSync } from 'node:fs';
 import * as z from 'zod';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../platform/files/read-file.ts';
+import { findZoneProblemIn } from '../../platform/time/zone-names.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { isObject, JsonTextError, readJsonText } from './json-text.ts';
 import { NodeConfig, remedyOf } from './node-config.ts';

@@ -1,6 +1,7 @@
 /** Time formats that can only be interpreted from neighbouring cells. */
-import { formatIsoTime } from '../../platform/time/local-time.ts';
+
 import { isDeepStrictEqual } from 'node:util';
+import { formatIsoTime } from '../../platform/time/local-time.ts';
 import { DAY_MS, MINUTE_MS } from '../../platform/util/time.ts';
 import { hasDatedRows, type Table } from '../tables/layout.ts';
 import { type Cell, type Grid, mapCells, type Row, textAt, wordsOf } from '../tables/table.ts';
@@ -79,9 +80,7 @@ const minutesOf = (cell: Cell): number =>
 export function toWholeMinute(cell: Cell): Cell {
   const isoMs = /^[\d-]{10}T[\d:]{8}$/.test(String(cell)) ? Date.parse(`${cell}Z`) : Number.NaN;
   const ms = SERIAL.test(String(cell)) ? EXCEL_EPOCH_MS + minutesOf(cell) * MINUTE_MS : isoMs;
-  return Number.isNaN(ms)
-    ? cell
-    : formatIsoTime(Math.round(ms / MINUTE_MS) * MINUTE_MS, 'UTC');
+  return Number.isNaN(ms) ? cell : formatIsoTime(Math.round(ms / MINUTE_MS) * MINUTE_MS, 'UTC');
 }
 
 /** Whether numbers advance by a meter's interval, which the readings of a register do not. */

@@ -1,6 +1,6 @@
 /** Reads the cell values of an OpenDocument spreadsheet (.ods), whose sheets are all in one part. */
 
-import {formatTimeOfDay, formatIsoTime } from '../../platform/time/local-time.ts';
+import { formatIsoTime, formatTimeOfDay } from '../../platform/time/local-time.ts';
 import { DAY_MS } from '../../platform/util/time.ts';
 import { markMerged } from './merged-cells.ts';
 import {

@@ -1,6 +1,7 @@
 /** Holiday rules of a tariff: `IT`, `DE-BY`, `12-24`, `2027-03-17`, `easter+1` or `05-last-mon`. */
-import { localDateAt } from '../../platform/time/local-time.ts';
+
 import { easterDay, holidaysOf } from '../../home/forecast/prices/holidays.ts';
+import { localDateAt } from '../../platform/time/local-time.ts';
 import { daysFromCivil, utcTime } from '../../platform/util/calendar.ts';
 import { DAY_MS } from '../../platform/util/time.ts';
 import { DAY_NAMES } from './bands.ts';

@@ -1,8 +1,9 @@
 /** The widths and days of the rows of lists and bank tables. */
-import { localDateAt } from '../../platform/time/local-time.ts';
+
 import { detectDateOrder } from '../../inputs/tables/date-order.ts';
 import { type Row, TableError, textAt } from '../../inputs/tables/table.ts';
 import { type DateOrder, parseTimeCell } from '../../inputs/tables/timestamps.ts';
+import { localDateAt } from '../../platform/time/local-time.ts';
 
 /** An unquoted separator shifts the cells after it. Throws TableError. */
 export function refuseWideRows(rows: readonly Row[], header: Row | undefined): void {

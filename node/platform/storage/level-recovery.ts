@@ -152,13 +152,9 @@ async function retireDamaged({ damaged, keepDamagedAs }: StoreFolders): Promise<
 
 async function seal(path: string, damages: readonly TableDamage[]): Promise<void> {
   if (damages.length === 0) return;
-  const file = await open(path, 'r+');
-  try {
-    for (const { sealAt } of damages) await file.write(Uint8Array.of(SEAL), 0, 1, sealAt);
-    await file.sync();
-  } finally {
-    await file.close();
-  }
+  await using file = await open(path, 'r+');
+  for (const { sealAt } of damages) await file.write(Uint8Array.of(SEAL), 0, 1, sealAt);
+  await file.sync();
 }
 
 /** A LevelDB with an unreadable block rejects writes after its next compaction, so it is replaced by a clean copy. */

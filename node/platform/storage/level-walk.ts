@@ -45,12 +45,8 @@ export async function writeBatch(db: Db, ops: readonly StoreOp[], options: { syn
   // On macOS, LevelDB's fsync stops at the drive's cache. Node's uses F_FULLFSYNC, which flushes that whole cache.
   // A paced testnet does without, because its nodes would flush one drive thousands of times a minute.
   if (!sync || process.platform !== 'darwin' || chainClock.pace() !== null) return;
-  const file = await open(join(db.location, 'CURRENT'), 'r+');
-  try {
-    await file.sync();
-  } finally {
-    await file.close();
-  }
+  await using file = await open(join(db.location, 'CURRENT'), 'r+');
+  await file.sync();
 }
 
 /** Compacts the keys between two bounds, both included. LevelDB reports a failure at the next write. */
@@ -80,24 +76,20 @@ export async function repairDb(dir: string): Promise<void> {
  */
 export async function* walk(db: Db, bounds: Bounds, limit: number): AsyncGenerator<Entry[]> {
   if (limit <= 0) return;
-  const snapshot = db.snapshot();
-  try {
-    let left = limit;
-    for await (const page of readable(db, bounds, snapshot)) {
-      for (const entry of page) entry[0] = plain(entry[0]);
-      if (page.length < left) {
-        left -= page.length;
-        yield page;
-        continue;
-      }
-      const last = page[left - 1]!;
-      yield page.slice(0, left - 1);
-      await assertReadable(db, bounds.gte, last[0], snapshot);
-      yield [last];
-      return;
+  await using snapshot = db.snapshot();
+  let left = limit;
+  for await (const page of readable(db, bounds, snapshot)) {
+    for (const entry of page) entry[0] = plain(entry[0]);
+    if (page.length < left) {
+      left -= page.length;
+      yield page;
+      continue;
     }
-  } finally {
-    await snapshot.close();
+    const last = page[left - 1]!;
+    yield page.slice(0, left - 1);
+    await assertReadable(db, bounds.gte, last[0], snapshot);
+    yield [last];
+    return;
   }
 }
 
@@ -133,12 +125,8 @@ async function* readable(db: Db, bounds: Bounds, snapshot: Snapshot): AsyncGener
 }
 
 async function assertReadable(db: Db, from: Uint8Array, last: Uint8Array, snapshot: Snapshot): Promise<void> {
-  const keys = db.keys({ gte: from, lte: last, snapshot });
-  try {
-    while ((await keys.nextv(PAGE_ENTRIES)).length > 0);
-  } finally {
-    await keys.close();
-  }
+  await using keys = db.keys({ gte: from, lte: last, snapshot });
+  while ((await keys.nextv(PAGE_ENTRIES)).length > 0);
 }
 
 /** The same bytes without Node's `Buffer`, whose `slice` shares memory. */

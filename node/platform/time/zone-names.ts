@@ -31,7 +31,8 @@ function listMeanings(name: string): string[] {
   const city = `/${name.replaceAll(' ', '_').toLowerCase()}`;
   const cities = Intl.supportedValuesOf('timeZone').filter((zone) => zone.toLowerCase().endsWith(city));
   const common = COMMON_MEANINGS[name.toUpperCase()] ?? [];
-  return [...new Set([timeZoneNamedIn(name) ?? [], common, cities].flat())];
+  const labelled = name.includes('/') ? undefined : timeZoneNamedIn(name);
+  return [...new Set([labelled ?? [], common, cities].flat())];
 }
 
 /** Null for an IANA name or an offset. */

@@ -2,10 +2,9 @@ import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 import {
   HEAP_GROWTH,
-  LATE_OPTIMISATION,
   LESS_INLINING,
-  listPacedFlags,
   ONE_WORKER_THREAD,
+  PACED_FLAGS,
   SERIAL_SCAVENGE,
 } from './runtime-settings.ts';
 
@@ -17,8 +16,7 @@ it('this version of V8 knows every flag', () => {
     SERIAL_SCAVENGE,
     ONE_WORKER_THREAD,
     ...Object.values(HEAP_GROWTH),
-    ...listPacedFlags(64),
-    ...LATE_OPTIMISATION,
+    ...PACED_FLAGS,
   ];
 
   expect(start(flags)).toMatchObject({ status: 0, stderr: '' });

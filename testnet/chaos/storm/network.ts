@@ -8,9 +8,8 @@ import { choosePreset } from '../../setup/description.ts';
 import { countMiners } from '../sizes.ts';
 import type { Plan, StoredPlan } from './plan.ts';
 
-/** The size of the default testnet, and its regulator. */
+/** The size of the default testnet. */
 const DEFAULT_HOMES = 12;
-const DEFAULT_REGULATOR = 'n12';
 
 /**
  * Reads a manifest; null if it is missing or damaged. Damage in a folder that the user did not name must not stop the
@@ -42,16 +41,15 @@ export function recordNetwork(manifest: Manifest, seed: string): Omit<Plan, 'clo
   };
 }
 
-/**
- * Whether a plan counts the default testnet's full nodes as `prosumers` too, as release 0.6.0 did. Such a plan shows it
- * by the node that takes its payments, or else by the testnet beside it.
- */
+/** Whether a plan's `prosumers` are the default testnet's further full nodes, and not light ones. */
 function countsFullNodes({ miners, prosumers = 0, actions, source }: StoredPlan): boolean {
   if (prosumers === 0 || miners + prosumers !== DEFAULT_HOMES) return false;
 
-  const regulators = actions.flatMap((action) => (action.do === 'pay' ? action.node : []));
-  if (regulators.length > 0) return regulators.every((name) => name === DEFAULT_REGULATOR);
+  // Payments go through the regulator, which is a full node. Beside light homes it is one of the miners, who come first.
+  const payment = actions.find((action) => action.do === 'pay');
+  if (payment !== undefined) return Number(payment.node.slice(1)) > miners;
 
+  // A storm writes its plan into its testnet's folder.
   const nodes = readIntactManifest(dirname(source.path))?.nodes ?? [];
   return nodes.length === DEFAULT_HOMES && countMiners(nodes) === miners && !nodes.some(isLight);
 }

@@ -2,7 +2,7 @@
  * Compares the chain's tariff with the testnet's description. A community file's tariff is read again here, because the
  * genesis and a check that shared its conversion would share its faults.
  */
-import {formatTimeOfDay, localDateAt } from '../../../node/platform/time/local-time.ts';
+
 import { type Genesis, Policy, type Tariff } from '../../../node/chain/protocol/types.ts';
 import { presetOf } from '../../../node/inputs/community/configured.ts';
 import type { CommunityPlan } from '../../../node/inputs/community/file/plan.ts';
@@ -11,6 +11,7 @@ import { referenceGenesis } from '../../../node/lab/simulation/reference/model.t
 import { localMsOf } from '../../../node/lab/simulation/reference/prices.ts';
 import { referenceStateRoot } from '../../../node/lab/simulation/reference/roots.ts';
 import type { Findings } from '../../../node/outputs/reports/chain/check.ts';
+import { formatTimeOfDay, localDateAt } from '../../../node/platform/time/local-time.ts';
 import { offsetMsAt } from '../../../node/platform/time/time-zone.ts';
 import { WattmeshError } from '../../../node/platform/util/errors.ts';
 import { DAY_MS } from '../../../node/platform/util/time.ts';

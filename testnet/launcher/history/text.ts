@@ -1,5 +1,5 @@
 /** A history in words, for the terminal and for a chaos report. */
-import {formatTimeOfDay, localDateAt } from '../../../node/platform/time/local-time.ts';
+import { formatTimeOfDay, localDateAt } from '../../../node/platform/time/local-time.ts';
 import { countText } from '../../../node/platform/util/text.ts';
 import type { TestnetEvent, TestnetHistory } from './events.ts';
 import { formatNames } from './names.ts';

@@ -1,7 +1,8 @@
 /** The finding of `wattmesh doctor` about the bugs that the folder's node has met. */
-import { formatLocalTime } from '../../../platform/time/local-time.ts';
+
 import { join } from 'node:path';
 import { BUGS_FILE, type BugEntry, readBugEntries } from '../../../platform/log/bug-record.ts';
+import { formatLocalTime } from '../../../platform/time/local-time.ts';
 import { countText } from '../../../platform/util/text.ts';
 import type { Finding, Place } from './checks.ts';
 

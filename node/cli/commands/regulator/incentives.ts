@@ -1,8 +1,9 @@
 /** `wattmesh regulator announce|incentives`. */
-import { formatLocalTime } from '../../../platform/time/local-time.ts';
+
 import type { Argv } from 'yargs';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { formatLocalTime } from '../../../platform/time/local-time.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { connectToNode } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
@@ -13,8 +14,7 @@ import { printDecree, propose, withDecreeOptions } from './transactions.ts';
 type Listed = Result<'regulator_listIncentives'>;
 
 /** YYYY-MM-DD HH:MM. */
-const localText = (utcMs: number, timeZone: string): string =>
-  formatLocalTime(utcMs, timeZone);
+const localText = (utcMs: number, timeZone: string): string => formatLocalTime(utcMs, timeZone);
 
 function rateOption(name: string, describe: string) {
   const coerce = (given: unknown): number => {

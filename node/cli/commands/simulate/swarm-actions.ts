@@ -1,5 +1,4 @@
 /** Implements `simulate swarm` and `simulate replay`; loaded on demand. */
-import { setFlagsFromString } from 'node:v8';
 import type { Violation } from '../../../lab/simulation/swarm/checker-types.ts';
 import { drawPlan } from '../../../lab/simulation/swarm/draw-plan.ts';
 import { minimise } from '../../../lab/simulation/swarm/minimise.ts';
@@ -7,7 +6,6 @@ import { keepPlan, readPlan } from '../../../lab/simulation/swarm/plan-file.ts';
 import { type RunResult, runPlan } from '../../../lab/simulation/swarm/run-plan.ts';
 import { runSwarm, type SeedResult, type SwarmReport } from '../../../lab/simulation/swarm/swarm.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
-import { LATE_OPTIMISATION } from '../../../platform/util/runtime-settings.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { withInterrupt } from '../../interrupt.ts';
 import { printLine, printNote, printResult, printVerbatim } from '../../output.ts';
@@ -19,7 +17,6 @@ function cpuMs(): number {
 }
 
 export async function swarm(args: SwarmArguments): Promise<void> {
-  for (const flag of LATE_OPTIMISATION) setFlagsFromString(flag);
   const failed: SeedResult[] = [];
   const report = await withInterrupt((signal) =>
     runSwarm({

@@ -1,6 +1,5 @@
 /** Describes a decree's effects as text for its signers. */
 
-import { formatLocalTime } from '../../../platform/time/local-time.ts';
 import { referenceHex } from '../../../chain/market/postings.ts';
 import { readAdmission } from '../../../chain/market/rules/joining.ts';
 import { calendarMs } from '../../../chain/market/windows.ts';
@@ -17,6 +16,7 @@ import {
 } from '../../../chain/protocol/membership.ts';
 import type { StateStore } from '../../../chain/protocol/state-store.ts';
 import type { Genesis, TransactionBody } from '../../../chain/protocol/types.ts';
+import { formatLocalTime } from '../../../platform/time/local-time.ts';
 import { equalBytes } from '../../../platform/util/bytes.ts';
 import { jsonOf } from '../../rpc/codec.ts';
 import { warnOfShortening } from '../../rpc/suspension-warning.ts';

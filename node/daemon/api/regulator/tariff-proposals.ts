@@ -1,7 +1,5 @@
 /** Turns a proposed tariff or calendar into the payload of a `policy` transaction. */
 
-import { findZoneProblem } from '../../../platform/time/zone-names.ts';
-import { isSameTimeZone } from '../../../platform/time/time-zone.ts';
 import { sharingTerms } from '../../../chain/market/sharing/terms.ts';
 import { calendarMs } from '../../../chain/market/windows.ts';
 import { type Locale, localeOf } from '../../../chain/protocol/locale.ts';
@@ -18,6 +16,8 @@ import {
   tariffSchema,
 } from '../../../inputs/tariffs/schema.ts';
 import { localDateAt, nextDate } from '../../../platform/time/local-time.ts';
+import { isSameTimeZone } from '../../../platform/time/time-zone.ts';
+import { findZoneProblem } from '../../../platform/time/zone-names.ts';
 import { DAY_MS } from '../../../platform/util/time.ts';
 import { genesisOf, type NodeAccess, tipState } from '../../access/node-access.ts';
 import type { PolicySchedule } from '../../roles/policy/schedule.ts';

@@ -6,6 +6,7 @@ import * as z from 'zod';
 import { appendFileAtomic } from '../../../platform/files/atomic-write.ts';
 import { requireFolder } from '../../../platform/files/folder-watch.ts';
 import { parseJsonLines } from '../../../platform/files/json-lines.ts';
+import { openFile } from '../../../platform/files/open-file.ts';
 import { MIB } from '../../../platform/files/read-file.ts';
 import { uint32 } from '../../rpc/schema/common.ts';
 import { controllerTally, negotiationDecision, stepDecision } from '../../rpc/schema/decisions.ts';
@@ -33,12 +34,8 @@ function acceptRecord(value: unknown): StepRecord | undefined {
 /** Keeps no file open between calls, because the records of hundreds of homes are read side by side. */
 function readChunk(path: string, offset: number): Buffer {
   const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
-  const file = openSync(path, 'r');
-  try {
-    return chunk.subarray(0, readSync(file, chunk, 0, chunk.length, offset));
-  } finally {
-    closeSync(file);
-  }
+  using file = openFile(path, 'r');
+  return chunk.subarray(0, readSync(file.fd, chunk, 0, chunk.length, offset));
 }
 
 /** Yields the records of the complete, undamaged lines from a byte offset on. */

@@ -1,5 +1,5 @@
 /** Replays captured messages through the daemon's gateway, into a temporary reading store. */
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { verifySignature } from '../../../chain/protocol/signing.ts';
@@ -72,11 +72,8 @@ export async function replayTelemetry(
   messages: readonly CapturedMessage[],
   log: MeteringLog,
 ): Promise<Replay> {
-  const dir = await mkdtemp(join(tmpdir(), 'wattmesh-telemetry-'));
-  try {
-    const store = await openReadingStore({ dir: join(dir, 'readings'), meters: [meter.meterId], log });
-    return await replayInto(store, meter, messages).finally(() => store.close());
-  } finally {
-    await rm(dir, { recursive: true, force: true });
-  }
+  await using temporary = await mkdtempDisposable(join(tmpdir(), 'wattmesh-telemetry-'));
+  const dir = temporary.path;
+  const store = await openReadingStore({ dir: join(dir, 'readings'), meters: [meter.meterId], log });
+  return await replayInto(store, meter, messages).finally(() => store.close());
 }

@@ -1,6 +1,7 @@
 /** An oracle's temperatures from the weather service, prefetched because an oracle cannot wait for a response. */
-import { localDateAt } from '../../../platform/time/local-time.ts';
+
 import type { WeatherClient, WeatherReport } from '../../../inputs/feeds/weather/client.ts';
+import { localDateAt } from '../../../platform/time/local-time.ts';
 import { DAY_MS, HOUR_MS } from '../../../platform/util/time.ts';
 import type { ObservationSource, PriceProblem } from './oracle.ts';
 

@@ -1,5 +1,10 @@
 /** Determines when a founded community's first step begins. */
-import {formatIsoTime, localDateAt, localDayStartUtcMs, nextDate } from '../../../platform/time/local-time.ts';
+import {
+  formatIsoTime,
+  localDateAt,
+  localDayStartUtcMs,
+  nextDate,
+} from '../../../platform/time/local-time.ts';
 import { offsetMsAt, wallClockResolver } from '../../../platform/time/time-zone.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../platform/util/time.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
@@ -26,8 +31,7 @@ const DEFAULT_LEAD_MS = 24 * HOUR_MS;
 const MAX_LEAD_DAYS = 49;
 
 /** `YYYY-MM-DDTHH:MM` in a time zone. */
-export const localTimeText = (utcMs: number, timeZone: string): string =>
-  formatIsoTime(utcMs, timeZone);
+export const localTimeText = (utcMs: number, timeZone: string): string => formatIsoTime(utcMs, timeZone);
 
 function parseStart(text: string, timeZone: string): number {
   const [, date, time] = /^(20\d\d-\d\d-\d\d)(?:[T ]((?:[01]\d|2[0-3]):[0-5]\d))?$/.exec(text) ?? [];

@@ -1,5 +1,5 @@
 /** Reads a stopped node's chain from a temporary copy, leaving its data folder unchanged. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync } from 'node:fs';
 import { cp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -26,27 +26,24 @@ export async function withChainCopy<T>(
   const document = readGenesis(folder.genesis, { development: true });
   const { genesis } = document;
 
-  const copy = mkdtempSync(join(tmpdir(), 'wattmesh-chain-'));
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'wattmesh-chain-'));
+  const copy = temporary.path;
+  // Not `cpSync`, which ends the process on Windows if the path has an accent.
+  await cp(folder.chain, join(copy, 'chain'), { recursive: true, dereference: true });
+  const raw = await openLevelStore(join(copy, 'chain'), { log: NO_LOG });
   try {
-    // Not `cpSync`, which ends the process on Windows if the path has an accent.
-    await cp(folder.chain, join(copy, 'chain'), { recursive: true, dereference: true });
-    const raw = await openLevelStore(join(copy, 'chain'), { log: NO_LOG });
-    try {
-      // A command can block, and waking a thread of the database costs more than most reads.
-      const blocking = { ...raw, get: async (key: Uint8Array) => raw.getSync(key) };
-      const chain = await readChain(blocking, {
-        rules: { genesis, genesisRoot: genesisRoot(genesis), verifier: loadVerifier().verifier },
-        beginning: genesisAnchorOf(document),
-        miner: null,
-        mining: false,
-        randomSeed: 0n,
-        dataDir,
-      });
-      return await work(chain, document);
-    } finally {
-      await raw.close();
-    }
+    // A command can block, and waking a thread of the database costs more than most reads.
+    const blocking = { ...raw, get: async (key: Uint8Array) => raw.getSync(key) };
+    const chain = await readChain(blocking, {
+      rules: { genesis, genesisRoot: genesisRoot(genesis), verifier: loadVerifier().verifier },
+      beginning: genesisAnchorOf(document),
+      miner: null,
+      mining: false,
+      randomSeed: 0n,
+      dataDir,
+    });
+    return await work(chain, document);
   } finally {
-    rmSync(copy, { recursive: true, force: true });
+    await raw.close();
   }
 }

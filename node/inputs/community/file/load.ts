@@ -24,7 +24,7 @@ import { listModelWarnings } from './member-rows.ts';
 import { type Coverage, requireCoverage, stepGridOf } from './period.ts';
 import type { LoadedCommunity } from './plan.ts';
 import { priceOptionsOf } from './prices.ts';
-import {type ReadOptions, type CommunitySource, readCommunityFile } from './read.ts';
+import { type CommunitySource, type ReadOptions, readCommunityFile } from './read.ts';
 import { createHomeFitter, describeSite, findMemberClimate } from './typical-home.ts';
 import { tariffsOf, unusedChoiceWarnings, unusedKeyWarnings } from './unused-keys.ts';
 import { readWeather, weatherSeries } from './weather.ts';

@@ -10,67 +10,132 @@ export interface MemberColumn {
   /** Other headings, in lower case and without spaces or accents. */
   readonly aliases: RegExp;
   readonly kind: keyof typeof CELL_READERS | 'date';
-  /** Found by one of `ADDED_HEADINGS`. */
-  readonly isAdded?: true;
 }
 
-const column = (key: string, title: string, kind: MemberColumn['kind'], aliases: string): MemberColumn => ({
+const column = (
+  key: string,
+  title: string,
+  kind: MemberColumn['kind'],
+  ...aliases: string[]
+): MemberColumn => ({
   key,
   title,
   kind,
-  aliases: new RegExp(`^(?:${aliases})$`),
+  aliases: new RegExp(`^(?:${aliases.join('|')})$`),
 });
 
+const NUMBER = '(?:n[oº]?|num(?:ero)?)(?:d[eu]?)?';
+
 export const MEMBER_COLUMNS: readonly MemberColumn[] = [
-  column('number', 'Member no.', 'text', 'membernumber|mitglieds?(?:nr|nummer)|numerosocio'),
-  column('name', 'Name', 'text', 'member(?:name)?|fullname|mitglied|nome|nominativo|socio'),
-  column('firstName', 'First name', 'text', 'vorname'),
-  column('lastName', 'Last name', 'text', 'surname|nachname|familienname|cognome'),
+  column(
+    'number',
+    'Member no.',
+    'text',
+    'membernumber|mitglieds?(?:nr|nummer)|numerosocio',
+    `member(?:id|nr)|(?:mitglieder|teilnehmer)(?:nr|nummer)|mitglieds?id|(?:${NUMBER}|nr|codice)(?:membre|adherent|socio)`,
+  ),
+  column(
+    'name',
+    'Name',
+    'text',
+    'member(?:name)?|fullname|mitglied|nome|nominativo|socio',
+    'nom(?:complet|(?:et)?prenom|dumembre)?|prenom(?:et)?nom|membre|adherent|teilnehmer(?:in)?|mitgliedsname|vorundnachname|namevorname|vornamename|nomeecognome|cognomeenome',
+  ),
+  column('firstName', 'First name', 'text', 'vorname', 'name1|prenom'),
+  column(
+    'lastName',
+    'Last name',
+    'text',
+    'surname|nachname|familienname|cognome',
+    'name2|nomdefamille|zuname',
+  ),
   column(
     'meter',
     'Meters',
     'ids',
     '(?:meter(?:ingpoint)?|zae?hl(?:er|punkte?)|pod|ean|contator[ei])(?:id|no|nr|num[bm]er)?[sn]?\\d?',
+    `(?:messpunkte?(?:id|nr|nummer)?|(?:mess|zae?hl)punktbezeichnung|(?:${NUMBER})?(?:compteurs?|prm|pdl|points?de(?:livraison|mesure|comptage))|codicepod)\\d?`,
   ),
   column(
     'address',
     'Address',
     'lines',
     '(?:(?:postal)?address(?:line)?|adresse|anschrift|indirizzo)\\d?|street|stra(?:ss|ß)e|via',
+    `rue(?:et)?(?:${NUMBER})?|adressepostale|stra(?:ss|ß)e(?:und)?(?:haus)?(?:nr|nummer)`,
   ),
-  column('houseNumber', 'House no.', 'text', 'haus(?:nr|nummer)|(?:n|numero)?civico'),
-  column('postCode', 'Postcode', 'text', 'postalcode|zip(?:code)?|plz|postleitzahl|cap'),
-  column('town', 'Town', 'text', 'city|ort|citta|comune'),
-  column('email', 'E-mail', 'text', 'e?mail(?:add?resse?)?'),
+  column('houseNumber', 'House no.', 'text', 'haus(?:nr|nummer)|(?:n|numero)?civico', `${NUMBER}rue`),
+  column('postCode', 'Postcode', 'text', 'postalcode|zip(?:code)?|plz|postleitzahl|cap', 'npa|codepostal|cp'),
+  column(
+    'town',
+    'Town',
+    'text',
+    'city|ort|citta|comune',
+    'ville|commune|localit[ea]|lieu|ortschaft|wohnort|plzort|npalocalite',
+  ),
+  column(
+    'email',
+    'E-mail',
+    'text',
+    'e?mail(?:add?resse?)?',
+    'courriel|adresse(?:e?mail|courriel|electronique)',
+  ),
   column('iban', 'IBAN', 'text', 'bankaccount'),
   column('bic', 'BIC', 'upperCase', 'swift'),
-  column('accountHolder', 'Account holder', 'text', 'kontoinhaber|intestatario'),
-  column('mandate.id', 'Mandate', 'id', '(?:sepa)?mandat[eos]?(?:ref(?:erence|erenz)?|no|nr|num[bm]er)?'),
+  column(
+    'accountHolder',
+    'Account holder',
+    'text',
+    'kontoinhaber|intestatario',
+    'titulaire(?:ducompte)?|kontoinhaberin',
+  ),
+  column(
+    'mandate.id',
+    'Mandate',
+    'id',
+    '(?:sepa)?mandat[eos]?(?:ref(?:erence|erenz)?|no|nr|num[bm]er)?',
+    `rum|(?:ref(?:erence)?(?:unique)?(?:d[eu])?|${NUMBER})mandat(?:sepa)?|mandatsid|riferimentomandato`,
+  ),
   column(
     'mandate.signed',
     'Mandate signed',
     'date',
     '(?:mandate)?signed(?:on)?|mandatedate|mandatsdatum|datamandato',
+    'date(?:d[eu])?(?:mandat|signature(?:dumandat)?)|(?:mandat)?signele|(?:mandat)?unterschriebenam|mandatvom|datafirma',
   ),
   column(
     'joined',
     'Joined',
     'date',
     'joinedon|movedin|membersince|(?:beitritt|eintritt|einzug)(?:sdatum)?|(?:data)?(?:ingresso|adesione)',
+    '(?:mitglied|teilnahme)(?:seit|ab)|(?:bei|ein)getreten(?:am)?|mietbeginn|(?:dated?)?(?:entree|adhesion|arrivee)|(?:membre|adherent)depuis(?:le)?|sociodal|datadi(?:ingresso|adesione)',
   ),
   column(
     'left',
     'Left',
     'date',
     'lefton|movedout|(?:austritt|auszug)(?:sdatum)?|(?:data)?(?:uscita|recesso)',
+    '(?:mitglied|teilnahme)bis|ausgetreten(?:am)?|mietende|(?:date(?:de)?)?(?:sortie|depart)|(?:membre|adherent)jusquau|memberuntil|datadi(?:uscita|recesso)',
   ),
-  column('vatPercent', 'VAT %', 'percent', 'vatrate|(?:ust|mwst)(?:satz)?|umsatzsteuer|(?:aliquota)?iva'),
-  column('vatId', 'VAT id', 'id', 'vat(?:no|number)|(?:uid|ustid)(?:nr|nummer)?|p(?:artita)?iva'),
+  column(
+    'vatPercent',
+    'VAT %',
+    'percent',
+    'vatrate|(?:ust|mwst)(?:satz)?|umsatzsteuer|(?:aliquota)?iva',
+    '(?:taux(?:de)?)?tva',
+  ),
+  column(
+    'vatId',
+    'VAT id',
+    'id',
+    'vat(?:no|number)|(?:uid|ustid)(?:nr|nummer)?|p(?:artita)?iva',
+    `(?:umsatzsteuer|mwst)(?:nr|nummer|id)|${NUMBER}tva|tvaintracommunautaire`,
+  ),
   column(
     'openingBalance',
     'Opening balance',
     'number',
     '(?:openingbalance|(?:anfangs|eroffnungs)saldo|saldoiniziale)(?:eur|chf|gbp)?',
+    'solde(?:initial|douverture)(?:eur|chf)?',
   ),
   column('language', 'Language', 'lowerCase', 'sprache|lingua'),
   column('account', 'Former name', 'account', 'account'),
@@ -81,37 +146,12 @@ export const MEMBER_COLUMNS: readonly MemberColumn[] = [
 ];
 
 /** Printed above the contact's name. It names a member whose row has no other name. */
-const COMPANY = column('company', 'Company', 'text', 'company');
-
-const NUMBER = '(?:n[oº]?|num(?:ero)?)(?:d[eu]?)?';
-
-/** By key: the headings that release 0.4.0 did not know, most of them French, Swiss or Austrian. */
-const ADDED_HEADINGS = Object.entries({
-  number: `member(?:id|nr)|(?:mitglieder|teilnehmer)(?:nr|nummer)|mitglieds?id|(?:${NUMBER}|nr|codice)(?:membre|adherent|socio)`,
-  name: 'nom(?:complet|(?:et)?prenom|dumembre)?|prenom(?:et)?nom|membre|adherent|teilnehmer(?:in)?|mitgliedsname|vorundnachname|namevorname|vornamename|nomeecognome|cognomeenome',
-  firstName: 'name1|prenom',
-  lastName: 'name2|nomdefamille|zuname',
-  company: 'company|firma|firmenname|raisonsociale|societe|ragionesociale',
-  meter: `(?:messpunkte?(?:id|nr|nummer)?|(?:mess|zae?hl)punktbezeichnung|(?:${NUMBER})?(?:compteurs?|prm|pdl|points?de(?:livraison|mesure|comptage))|codicepod)\\d?`,
-  address: `rue(?:et)?(?:${NUMBER})?|adressepostale|stra(?:ss|ß)e(?:und)?(?:haus)?(?:nr|nummer)`,
-  houseNumber: `${NUMBER}rue`,
-  postCode: 'npa|codepostal|cp',
-  town: 'ville|commune|localit[ea]|lieu|ortschaft|wohnort|plzort|npalocalite',
-  email: 'courriel|adresse(?:e?mail|courriel|electronique)',
-  accountHolder: 'titulaire(?:ducompte)?|kontoinhaberin',
-  'mandate.id': `rum|(?:ref(?:erence)?(?:unique)?(?:d[eu])?|${NUMBER})mandat(?:sepa)?|mandatsid|riferimentomandato`,
-  'mandate.signed':
-    'date(?:d[eu])?(?:mandat|signature(?:dumandat)?)|(?:mandat)?signele|(?:mandat)?unterschriebenam|mandatvom|datafirma',
-  joined:
-    '(?:mitglied|teilnahme)(?:seit|ab)|(?:bei|ein)getreten(?:am)?|mietbeginn|(?:dated?)?(?:entree|adhesion|arrivee)|(?:membre|adherent)depuis(?:le)?|sociodal|datadi(?:ingresso|adesione)',
-  left: '(?:mitglied|teilnahme)bis|ausgetreten(?:am)?|mietende|(?:date(?:de)?)?(?:sortie|depart)|(?:membre|adherent)jusquau|memberuntil|datadi(?:uscita|recesso)',
-  vatPercent: '(?:taux(?:de)?)?tva',
-  vatId: `(?:umsatzsteuer|mwst)(?:nr|nummer|id)|${NUMBER}tva|tvaintracommunautaire`,
-  openingBalance: 'solde(?:initial|douverture)(?:eur|chf)?',
-}).map(([key, aliases]): MemberColumn => {
-  const { title, kind } = MEMBER_COLUMNS.find((own) => own.key === key) ?? COMPANY;
-  return { ...column(key, title, kind, aliases), isAdded: true };
-});
+const COMPANY = column(
+  'company',
+  'Company',
+  'text',
+  'company|firma|firmenname|raisonsociale|societe|ragionesociale',
+);
 
 const compact = (text: string): string => wordsOf(text).replaceAll(' ', '');
 
@@ -124,13 +164,18 @@ const BY_NAME = new Map(
   ),
 );
 
+/** A heading as aliases spell it. */
+export function normaliseHeading(heading: Cell): string {
+  const bare = String(heading).replace(/\((?:DD\/MM|MM\/DD)\/YYYY\)/i, '');
+  return compact(bare.replace(/\(.*\)|\[.*\]/, ''));
+}
+
 function matchHeading(heading: Cell): MemberColumn | undefined {
   if (String(heading).startsWith('#')) return undefined;
 
-  const bare = String(heading).replace(/\((?:DD\/MM|MM\/DD)\/YYYY\)/i, '');
-  const name = compact(bare.replace(/\(.*\)|\[.*\]/, ''));
+  const name = normaliseHeading(heading);
   const matches = ({ aliases }: MemberColumn) => aliases.test(name);
-  return BY_NAME.get(name) ?? MEMBER_COLUMNS.find(matches) ?? ADDED_HEADINGS.find(matches);
+  return BY_NAME.get(name) ?? [...MEMBER_COLUMNS, COMPANY].find(matches);
 }
 
 let lastMatch: { heading: Cell; column: MemberColumn | undefined } | undefined;

@@ -86,7 +86,12 @@ describe("a members' spreadsheet", () => {
     ['Name,Meter\nA,1\n,2', 'row 3, column A ("Name"): is missing'],
     ['Name\nA\nA', 'row 3, column A ("Name"): duplicate'],
     ['Member no.,Name\n1,A\n1,B', 'another member has this number'],
-    ['Name,IBAN,iban\nA', 'row 1, column C'],
+    ['Name,IBAN,iban\nA', 'row 1, column C ("iban"): column B ("IBAN") also gives "IBAN"'],
+    ['Name,Joined,Mietbeginn\nA', 'row 1, column C ("Mietbeginn"): column B ("Joined") also gives "Joined"'],
+    ['Nom,Name\nA,B', 'row 1, column B ("Name"): column A ("Nom") also gives "Name"'],
+    ['Nom,Compteur\nName,Meter\nA,1', 'row 2: it has headings, as row 1 has'],
+    ['Name,Meter\nA,1\nMitglied,Zählpunkt\nB,2', 'row 3: it has headings, as row 1 has'],
+    ['Name;IBAN;Messpunkt\nA\n;;CH1', 'row 3, column A ("Name"): is missing'],
     [',Nachname\nZählpunkt,Wer,PLZ\na,A,1010', 'row 2: no column has the heading "Name"'],
     ['Who,Meter\nA,1', 'no column has the heading "Name"'],
   ])('names the place of fault %#', (sheet, message) => expect(() => read(sheet)).toThrow(message));
@@ -105,7 +110,7 @@ describe("a members' spreadsheet", () => {
   it.each([
     ['a legend beside the list', 'Name,Meter,#,#,#\nA,1\n,,IBAN,Joined,Left'],
     ['cells that look like headings', 'Name,Meter,#,#,#\nA,1,POD1,POD2,POD3'],
-    ['a translation above its headings', 'Nom,Compteur\nName,Meter\nA,1'],
+    ['a repeated header', 'Name,Meter\nA,1\nName,Meter'],
   ])('keeps its header despite %s', (_, sheet) => {
     expect(read(sheet).file.members).toEqual([{ name: 'A', meter: '1' }]);
   });
@@ -124,13 +129,12 @@ describe("a members' spreadsheet", () => {
     expect(address).toEqual(['Weg 2a', '4020 Linz']);
   });
 
-  it.each([
-    ['Name;IBAN;Messpunkt\nA\n;;CH1', { name: 'A' }],
-    ['Nome;Firma\nA\n;Il presidente', { name: 'A' }],
-    ['Member no.;Name;Firma\n1;A\n1;;signed', { number: '1', name: 'A' }],
-  ])('skips the last row of %j, as release 0.4.0 did', (sheet, member) => {
-    const { file, warnings } = read(sheet);
-    expect([file.members, warnings]).toEqual([[member], [expect.stringContaining('row 3: is skipped')]]);
+  it('skips a row that has only a signature', () => {
+    const { file, warnings } = read('Nome;Firma\nA\n;Il presidente');
+    expect([file.members, warnings]).toEqual([
+      [{ name: 'A' }],
+      [expect.stringContaining('row 3: is skipped')],
+    ]);
   });
 
   it.each(['Member no.', 'Teilnehmernr'])('joins a row that has only a meter by its %s', (heading) => {

@@ -5,14 +5,21 @@ import { isCovered } from '../../tables/merged-cells.ts';
 import { isMissing } from '../../tables/numbers.ts';
 import { readGrid } from '../../tables/read.ts';
 import { type Cell, cleanText, type Grid, type Row, TableError, textAt } from '../../tables/table.ts';
-import { explainIssue, type KeyPath } from './issues.ts';
-import { CELL_READERS, cellError, findMemberColumn, MEMBER_COLUMNS } from './member-columns.ts';
+import type { KeyPath } from './issues.ts';
+import {
+  CELL_READERS,
+  cellError,
+  findMemberColumn,
+  MEMBER_COLUMNS,
+  normaliseHeading,
+} from './member-columns.ts';
 import { createDateReader } from './member-dates.ts';
 import { findNameLine, listUnusedMerges } from './member-merges.ts';
 import { type JoinedRows, joinRows, type RowNotes } from './member-rows.ts';
-import { MemberSection } from './member-schema.ts';
+import type { MemberSection } from './member-schema.ts';
 import {
   findTable,
+  holdsSignatures,
   invalid,
   isList,
   isOptionalRow,
@@ -39,8 +46,7 @@ export interface SheetNotes {
   /** In the order of the members. */
   readonly rowNotes: readonly RowNotes[];
   readonly warnings: readonly string[];
-  /** Release 0.4.0 did not know the meters' heading, so members whose meters have no downloads are found by name. */
-  readonly hasOptionalMeters: boolean;
+  readonly hasOptionalMeters?: boolean;
 }
 
 interface MemberSheet extends SheetNotes {
@@ -54,7 +60,6 @@ type Warn = (warning: string) => void;
 /** Not meters: their ids must match the downloads, which a sheet's label would not. */
 const IDENTIFIER_KEYS = ['number', 'mandate.id', 'vatId', 'postCode', 'houseNumber'];
 
-const ITALIAN_NAME = /nome|nominativo|socio/i;
 const TICK = /^(?:x|yes|no|ja|nein|oui|non|s[iì]|true|false|wahr|falsch|privat|private|[01jny✓✔])$/i;
 
 const joinWords = (...words: unknown[]) => words.filter(Boolean).join(' ') || undefined;
@@ -69,19 +74,18 @@ function sortRows(rows: readonly JoinedRows[]): JoinedRows[] {
   return [...numbered, ...rows.filter(({ values }) => values.number === undefined)];
 }
 
-/** "Firma" is also Italian for a signature, and a column of ticks only says who is a company. */
-function checkCompany({ path, header, columns }: Table, company: string, warn: Warn): boolean {
-  const { index } = columns.find(({ key }) => key === 'company')!;
-  const isSignature =
-    /^firma\b/i.test(textAt(header, index)) &&
-    columns.some((own) => /name$/i.test(own.key) && ITALIAN_NAME.test(textAt(header, own.index)));
+/** The column may hold signatures, or ticks that only say who is a company. */
+function checkCompany(table: Table, company: string, warn: Warn): boolean {
+  const { path, header, columns } = table;
+  const column = columns.find(({ key }) => key === 'company')!;
+  const isSignature = holdsSignatures(column, table);
   if (!isSignature && !TICK.test(company)) return true;
 
   const [what, remedy] = isSignature
     ? ['may hold signatures, and', 'rename it to "Company"']
     : [`"${company}"`, "write the company's name or nothing"];
   warn(
-    `${path}, ${nameColumn(header, index)}: ${what} is not read; ${remedy}, or start the heading with # to ignore it`,
+    `${path}, ${nameColumn(header, column.index)}: ${what} is not read; ${remedy}, or start the heading with # to ignore it`,
   );
   return false;
 }
@@ -121,16 +125,14 @@ function readRow(
     } catch (error) {
       if (!(error instanceof TableError)) throw error;
 
-      const fault = invalid(path, row.line, nameColumn(header, index), error.message, error.remedy);
-      if (!column.isOptional) throw fault;
-      warn(`${fault.message}, and is not read; ${fault.remedy}`);
+      throw invalid(path, row.line, nameColumn(header, index), error.message, error.remedy);
     }
   }
 
   return {
     line: row.line,
     nameLine: findNameLine(row, columns),
-    isOptional: isOptionalRow(row, columns),
+    isOptional: isOptionalRow(row, table),
     values: joinNames(table, values, warn),
   };
 }
@@ -153,7 +155,14 @@ function buildMember({ houseNumber, postCode, town, other, name, company, ...key
 
 const PRINTED_KEYS = ['address', 'houseNumber', 'postCode', 'town', 'vatId', 'other'];
 
-/** No release up to 0.5.0 repeated merged cells. 0.4.0 also knew fewer headings, and ignored a number's format. */
+/** Headings of printed keys whose cells are on no invoice of release 0.4.0. */
+const UNPRINTED_HEADING =
+  /rue|postale?$|^stra(?:ss|ß)e.|^(?:npa|cp)|ville|commune|localit|lieu|.ort$|ortschaft|tva|^(?:umsatzsteuer|mwst)/;
+
+/**
+ * The recipient as stored invoices may have it, so that a revision does not reissue them. No release up to 0.5.0
+ * repeated merged cells, and 0.4.0 also ignored a number's format.
+ */
 function readReleasedDetails(table: Table, rows: readonly Row[], warn: Warn): PrintedDetails[] {
   const read = (row: Row, columns: Table['columns']) => {
     const own = columns.filter(({ key, index }) => PRINTED_KEYS.includes(key) && !isCovered(row, index));
@@ -162,7 +171,9 @@ function readReleasedDetails(table: Table, rows: readonly Row[], warn: Warn): Pr
 
   const { shownNumbers, ...first } = rows[0]!;
   const cells = first.cells.map((cell, index) => shownNumbers?.[index]?.value ?? cell);
-  const oldest = table.columns.filter(({ isAdded }) => !isAdded);
+  const oldest = table.columns.filter(
+    ({ index }) => !UNPRINTED_HEADING.test(normaliseHeading(textAt(table.header, index))),
+  );
 
   return [
     buildMember(read({ ...first, cells }, oldest)),
@@ -179,48 +190,6 @@ function placeKey({ header, columns }: Table, keyPath: KeyPath): string {
   return absent ? `column "${absent.title}"` : key;
 }
 
-/** Leaves out the optional cells that make a member invalid, such as a mandate without its date. */
-function buildValidMember(table: Table, { lines, values }: JoinedRows, warn: Warn): object {
-  const optional = table.columns.filter(({ isOptional, key }) => isOptional && key in values);
-  const member = buildMember(values);
-  if (optional.length === 0) return member;
-
-  const issue = MemberSection.safeParse(member, { reportInput: true }).error?.issues[0];
-  if (issue === undefined) return member;
-
-  const sections = optional.map(({ key }) =>
-    optional.filter((own) => own.key.startsWith(key.split('.')[0]!)),
-  );
-  for (const dropped of [...sections, optional]) {
-    const kept = Object.entries(values).filter(([key]) => !dropped.some((column) => column.key === key));
-    const reduced = buildMember(Object.fromEntries(kept));
-    if (!MemberSection.safeParse(reduced).success) continue;
-
-    const places = dropped.map(({ index }) => nameColumn(table.header, index)).join(' and ');
-    const [keyPath, problem, remedy] = explainIssue(MemberSection, issue);
-    warn(
-      `${table.path}, row ${lines[0]}, ${places}: invalid or incomplete, and not read (${placeKey(table, keyPath)}: ${problem}); ${remedy}`,
-    );
-    return reduced;
-  }
-  return member;
-}
-
-/** An optional column of numbers that several members share is something else. */
-function dropSharedNumbers(table: Table): Table {
-  const { columns, rows } = table;
-  const numbers = columns.find(({ key, isOptional }) => key === 'number' && isOptional);
-  if (numbers === undefined) return table;
-
-  const readName = (row: Row) =>
-    columns.map(({ key, index }) => /name$/i.test(key) && textAt(row, index)).join();
-  const numbered = rows.filter((row) => textAt(row, numbers.index) !== '' && !isOptionalRow(row, columns));
-  const names = new Map(numbered.map((row) => [textAt(row, numbers.index), readName(row)]));
-
-  const isShared = numbered.some((row) => names.get(textAt(row, numbers.index)) !== readName(row));
-  return isShared ? { ...table, columns: columns.filter((column) => column !== numbers) } : table;
-}
-
 /** Throws CONFIG_INVALID, and `missing`. */
 export function readMemberSheet(path: string, { missing, timeZone }: SheetOptions): MemberSheet {
   let grid: Grid;
@@ -228,7 +197,7 @@ export function readMemberSheet(path: string, { missing, timeZone }: SheetOption
   try {
     const isHeading = (cell: Cell) => findMemberColumn(cell) !== undefined;
     grid = readGrid(path, { missing, defaultSheet: 'Members', isHeading });
-    table = dropSharedNumbers(findTable(path, grid));
+    table = findTable(path, grid);
   } catch (error) {
     if (!(error instanceof TableError)) throw error;
     throw invalid(path, error.line, '', error.message, error.remedy);
@@ -247,11 +216,10 @@ export function readMemberSheet(path: string, { missing, timeZone }: SheetOption
       for (const warning of listUnusedMerges(row, table.columns, member.lines)) warn(`${path}: ${warning}`);
 
   return {
-    members: rows.map((row) => buildValidMember(table, row, warn)),
+    members: rows.map(({ values }) => buildMember(values)),
     releasedDetails: rows.map((member) => readReleasedDetails(table, listRows(member), warn)),
     rowNotes: rows.map(({ notes }) => notes),
     warnings: [...warnings],
-    hasOptionalMeters: table.columns.some(({ key, isOptional }) => key === 'meter' && isOptional),
     fail: (member, keyPath, ...text) =>
       invalid(path, rows[member]!.lines[0]!, placeKey(table, keyPath), ...text),
   };

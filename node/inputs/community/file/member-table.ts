@@ -7,11 +7,7 @@ import { findMemberColumn, MEMBER_COLUMNS, type MemberColumn } from './member-co
 import { fillMemberRows, joinHeaderRows } from './member-merges.ts';
 import { MAX_LISTED_MEMBERS } from './schema.ts';
 
-export type Column = MemberColumn & {
-  readonly index: number;
-  /** Release 0.4.0 billed such a list without this column, so a fault in it only warns. */
-  readonly isOptional: boolean;
-};
+export type Column = MemberColumn & { readonly index: number };
 
 export interface Table {
   readonly path: string;
@@ -45,6 +41,7 @@ const MAX_TITLE_ROWS = 50;
 /** A member can have a row for each meter. */
 const MAX_ROWS = 3 * MAX_LISTED_MEMBERS;
 const TOTAL = /^(?:(?:grand )?totale?|sum|summe|gesamt)$/;
+const ITALIAN_NAME = /nome|nominativo|socio/i;
 /** What only a member's row holds, by column. A row of totals may have a count there. */
 const PERSONAL: Readonly<Record<string, RegExp>> = { meter: /./, email: /@/, iban: /^[a-z]{2}\d\d/i };
 /** EEGFaktura's template marks its help rows like this. */
@@ -84,42 +81,14 @@ function numberRows({ rows, separator }: Grid): readonly Row[] {
   });
 }
 
-/** A heading added after 0.4.0 yields to one that 0.4.0 knew, and changes no name that it read. */
 function listColumns({ cells }: Row): Column[] {
-  const known = cells.flatMap((cell, index) => {
+  return cells.flatMap((cell, index) => {
     const column = findMemberColumn(cell);
     return column ? { ...column, index } : [];
   });
-  const released = known.filter(({ isAdded }) => !isAdded);
-  const wasRead = released.some(isName);
-
-  const releasedKeys = new Set(released.map(({ key }) => key));
-  const firstByKey = new Map(known.toReversed().map((column) => [column.key, column]));
-  const yields = (column: MemberColumn) =>
-    releasedKeys.has(column.key) ||
-    (wasRead && /name$/i.test(column.key)) ||
-    (!isList(column) && firstByKey.get(column.key) !== column);
-
-  return known
-    .filter((column) => !column.isAdded || !yields(column))
-    .map((column) => ({ ...column, isOptional: wasRead && column.isAdded === true }));
 }
 
 type Heading = Pick<Table, 'header' | 'columns'>;
-
-const countReleased = ({ columns }: Heading): number => columns.filter(({ isAdded }) => !isAdded).length;
-
-/** Of headings in two languages, release 0.4.0 took the lower row if it did not know those of the upper one. */
-function preferReleased(found: Heading, candidates: readonly Heading[]): Heading {
-  const { index } = found.columns.find(isName)!;
-  const translation = candidates.find(
-    (other) =>
-      other.header.line > found.header.line &&
-      countReleased(other) > Math.max(1, countReleased(found)) &&
-      other.columns.some((column) => isName(column) && !column.isAdded && column.index === index),
-  );
-  return translation ?? found;
-}
 
 /** Whether `found` is a help row, below which the real headings would become a member. */
 function isHelpRow(found: Heading, { header, columns }: Heading): boolean {
@@ -139,7 +108,7 @@ function findHeader(all: readonly Row[]): Heading {
 
   const best = candidates[0];
   const found = candidates.find(({ columns }) => columns.some(isName));
-  if (found !== undefined && !isHelpRow(found, best!)) return preferReleased(found, candidates);
+  if (found !== undefined && !isHelpRow(found, best!)) return found;
 
   const line = best !== undefined && best.columns.length > 1 ? best.header.line : 0;
   throw new TableError(
@@ -154,11 +123,26 @@ function findHeader(all: readonly Row[]): Heading {
 const listFilled = (row: Row, columns: readonly Column[]): Column[] =>
   columns.filter(({ key, index }) => key !== 'number' && wordsOf(textAt(row, index)) !== '');
 
-/** Release 0.4.0 skipped such a row, which may hold the main meter or a signature. It is no member by itself. */
-export const isOptionalRow = (row: Row, columns: readonly Column[]): boolean =>
-  listFilled(row, columns).every(
-    (column) => column.isOptional || (isCovered(row, column.index) && !isName(column)),
+/** "Firma" is German for a company, and Italian for a signature. */
+export const holdsSignatures = ({ index }: Column, { header, columns }: Heading): boolean =>
+  /^firma\b/i.test(textAt(header, index)) &&
+  columns.some((own) => /name$/i.test(own.key) && ITALIAN_NAME.test(textAt(header, own.index)));
+
+/** A row with only a signature, or only the rest of merged cells, is no member by itself. */
+export const isOptionalRow = (row: Row, heading: Heading): boolean =>
+  listFilled(row, heading.columns).every(
+    (column) => holdsSignatures(column, heading) || (isCovered(row, column.index) && !isName(column)),
   );
+
+const repeatsHeader = (row: Row, header: Row): boolean => row.cells.join() === header.cells.join();
+
+/** Whether a row has headings where a member's values belong, as a translation of the header has. */
+function isHeadingRow(row: Row, columns: readonly Column[]): boolean {
+  const filled = columns.filter(({ index }) => textAt(row, index) !== '');
+  const headings = filled.filter(({ index }) => findMemberColumn(textAt(row, index)) !== undefined);
+  const least = headings.some(isName) ? 2 : 3;
+  return headings.length >= least && headings.length >= filled.length / 2;
+}
 
 function isMemberRow(row: Row, { header, columns }: Heading): boolean {
   const first = String(row.cells.find(Boolean));
@@ -168,14 +152,34 @@ function isMemberRow(row: Row, { header, columns }: Heading): boolean {
   const isPersonal = filled.some(({ key, index }) => PERSONAL[key]?.test(textAt(row, index)));
   const isTotal = TOTAL.test(wordsOf(first)) && !isPersonal;
 
-  // The header may be repeated, also in another language.
-  const isHeader =
-    row.cells.join() === header.cells.join() ||
-    filled.filter(({ key, index }) => findMemberColumn(textAt(row, index))?.key === key).length >
-      Math.max(2, filled.length / 2);
+  return filled.length > 0 && !isTotal && !repeatsHeader(row, header) && !HELP_MARK.test(first);
+}
 
-  const isFilled = filled.some(({ isOptional, key }) => !isOptional || key === 'company' || key === 'meter');
-  return isFilled && !isTotal && !isHeader && !HELP_MARK.test(first);
+/** Either of two columns or rows could be the one that was meant, and each would give other invoices. */
+function requireOneHeading(path: string, { header, columns }: Heading, below: readonly Row[]): void {
+  for (const column of columns) {
+    const first = columns.find(({ key }) => key === column.key)!;
+    if (first === column || isList(column)) continue;
+
+    throw invalid(
+      path,
+      header.line,
+      nameColumn(header, column.index),
+      `${nameColumn(header, first.index)} also gives "${column.title}"`,
+      'remove one, or start its heading with # to ignore it',
+    );
+  }
+
+  const second = below.find((row) => isMemberRow(row, { header, columns }) && isHeadingRow(row, columns));
+  if (second !== undefined) {
+    throw invalid(
+      path,
+      second.line,
+      '',
+      `it has headings, as row ${header.line} has`,
+      'delete one of the two rows',
+    );
+  }
 }
 
 /** Throws TableError and CONFIG_INVALID. */
@@ -183,21 +187,10 @@ export function findTable(path: string, grid: Grid): Table {
   const all = numberRows(grid);
   const header = joinHeaderRows(all, findHeader(all).header);
   const columns = listColumns(header);
-
-  const twice = columns.find(
-    (column) => !isList(column) && columns.find(({ key }) => key === column.key) !== column,
-  );
-  if (twice)
-    throw invalid(
-      path,
-      header.line,
-      nameColumn(header, twice.index),
-      `an earlier column also gives "${twice.title}"`,
-      'remove one, or start its heading with # to ignore it',
-    );
+  const below = all.filter(({ line }) => line > header.line);
+  requireOneHeading(path, { header, columns }, below);
 
   // A merged cell alone makes no row a member.
-  const below = all.filter(({ line }) => line > header.line);
   const rows = fillMemberRows(below, columns).filter((_, i) => isMemberRow(below[i]!, { header, columns }));
   if (rows.length === 0 || rows.length > MAX_ROWS)
     throw new TableError(

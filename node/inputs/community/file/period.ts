@@ -1,6 +1,6 @@
 /** The period that a community file covers. */
 
-import {formatIsoTime, localDayStartUtcMs, nextDate } from '../../../platform/time/local-time.ts';
+import { formatIsoTime, localDayStartUtcMs, nextDate } from '../../../platform/time/local-time.ts';
 import { offsetMsAt } from '../../../platform/time/time-zone.ts';
 import { DAY_MS, MINUTE_MS } from '../../../platform/util/time.ts';
 import type { StepGrid } from '../../meter-exports/resample.ts';

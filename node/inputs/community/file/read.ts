@@ -1,8 +1,9 @@
 /** Reads and validates a community file and its members' spreadsheet, without the data files that it names. */
-import { findZoneProblemIn } from '../../../platform/time/zone-names.ts';
+
 import { dirname, isAbsolute, join } from 'node:path';
 import type * as z from 'zod';
 import { MAX_BYTES, readTextFile, rethrowTooLarge } from '../../../platform/files/read-file.ts';
+import { findZoneProblemIn } from '../../../platform/time/zone-names.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { isObject, JsonTextError, readJsonText } from '../../config/json-text.ts';
 import { offChainKeyOf } from '../../tariffs/schema.ts';

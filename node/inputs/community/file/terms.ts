@@ -34,7 +34,12 @@ export function creditLimitOf(file: CommunityFile, index: number, fallbackNanoEu
 }
 
 /** The file's terms. Block timing, windows, the clearing rule, and an unset grant or credit limit are those of `base`. */
-export function termsOf(file: CommunityFile, base: Preset, calendarStartMs: number, storedHolidays?: number[]): Preset {
+export function termsOf(
+  file: CommunityFile,
+  base: Preset,
+  calendarStartMs: number,
+  storedHolidays?: number[],
+): Preset {
   const { timeZone, currency } = file;
   const grantNanoEur = nanoOr(file.grant, base.grantNanoEur);
   // Without a reserve the fund would refund the grant at once.

@@ -1,5 +1,5 @@
 /** Request and reply formats of the day-ahead price services. */
-import {localDateAt, formatIsoTime } from '../../../platform/time/local-time.ts';
+import { formatIsoTime, localDateAt } from '../../../platform/time/local-time.ts';
 import { TableError } from '../../tables/table.ts';
 import { energyChartsPrices, type PriceReply } from './energy-charts.ts';
 import { entsoePrices } from './entsoe.ts';

@@ -1,6 +1,6 @@
 /** The days of a file that a backtest scores. */
 
-import {localDateAt, localDayStartUtcMs } from '../../../platform/time/local-time.ts';
+import { localDateAt, localDayStartUtcMs } from '../../../platform/time/local-time.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { DAY_MS } from '../../../platform/util/time.ts';
 

@@ -5,6 +5,12 @@ import { assert } from '../../../platform/util/errors.ts';
 /** Coefficients of a column, as alternating row and value. */
 export type Entries = readonly number[];
 
+/** The entries of a variable whose value is added to these rows. */
+export const addTo = (...rows: number[]): Entries => rows.flatMap((row) => [row, 1]);
+
+/** The entries of a variable whose value is subtracted from a row. */
+export const takeFrom = (row: number): Entries => [row, -1];
+
 /** Presolve and steepest-edge pricing cost more than they save on these chains of stores; 0 selects Dantzig's rule. */
 const SOLVER_OPTIONS = { output_flag: false, presolve: 'off', simplex_dual_edge_weight_strategy: 0 };
 

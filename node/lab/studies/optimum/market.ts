@@ -1,7 +1,7 @@
 /**
  * The cost of the community's flows in a step, as a function and as linear programme rows. In kWh and currency units.
  */
-import type { Entries, LinearModel } from './linear-model.ts';
+import { addTo, type Entries, type LinearModel, takeFrom } from './linear-model.ts';
 
 /** The members with one supplier: its prices, and the sums of their imports and of their exports. */
 export interface SupplierFlows {
@@ -68,11 +68,42 @@ function addCommonMarket(model: LinearModel, flows: SupplierFlows, asked: number
     return { imports: { cost: price, entries: [] }, exports: { cost: -price, entries: [] } };
   }
 
+  // The grid supplies or takes the community's net flow, which the devices' own imports and exports change.
   const charges = Math.min(asked, buy - sell);
-  const balance = model.equal(imports - exports);
-  model.column(buy - charges, Infinity, [balance, 1]);
-  model.column(-sell, Infinity, [balance, -1]);
-  return { imports: { cost: charges, entries: [balance, -1] }, exports: { cost: 0, entries: [balance, 1] } };
+  const netImport = model.equal(imports - exports);
+  model.column(buy - charges, Infinity, addTo(netImport));
+  model.column(-sell, Infinity, takeFrom(netImport));
+
+  return {
+    imports: { cost: charges, entries: takeFrom(netImport) },
+    exports: { cost: 0, entries: addTo(netImport) },
+  };
+}
+
+/** The members' flows are fixed, so they bound what these members share. */
+function addFixedSupplier(model: LinearModel, flows: SupplierFlows, pool: number, charges: number): void {
+  const { buy, sell, imports, exports } = flows;
+  if (imports > 0) model.column(charges - buy, imports, addTo(pool));
+  if (exports > 0) model.column(sell, exports, takeFrom(pool));
+}
+
+/** Members receive at most what they import and supply at most what they export, and their devices raise both limits. */
+function addControlledSupplier(
+  model: LinearModel,
+  flows: SupplierFlows,
+  pool: number,
+  charges: number,
+): Meter {
+  const { buy, sell, imports, exports } = flows;
+  const receivedLimit = model.atMost(imports);
+  const suppliedLimit = model.atMost(exports);
+  model.column(charges - buy, Infinity, addTo(pool, receivedLimit));
+  model.column(sell, Infinity, [...takeFrom(pool), ...addTo(suppliedLimit)]);
+
+  return {
+    imports: { cost: buy, entries: takeFrom(receivedLimit) },
+    exports: { cost: -sell, entries: takeFrom(suppliedLimit) },
+  };
 }
 
 /** Returns the meter of each supplier that `isControlled`. `intake` is the devices' maximum total consumption. */
@@ -84,30 +115,26 @@ export function addMarket(
 ): (Meter | null)[] {
   if (flows.length === 1) return [addCommonMarket(model, flows[0]!, charges, intake)];
 
+  // All energy that is received was supplied. A received kWh saves its purchase, and a supplied one loses its sale.
   const pool = model.equal(0);
-  return flows.map(({ buy, sell, imports, exports }, supplier) => {
-    if (!isControlled[supplier]) {
-      if (imports > 0) model.column(charges - buy, imports, [pool, 1]);
-      if (exports > 0) model.column(sell, exports, [pool, -1]);
-      return null;
-    }
+  return flows.map((own, supplier) => {
+    if (isControlled[supplier]) return addControlledSupplier(model, own, pool, charges);
 
-    const received = model.atMost(imports);
-    const supplied = model.atMost(exports);
-    model.column(charges - buy, Infinity, [pool, 1, received, 1]);
-    model.column(sell, Infinity, [pool, -1, supplied, 1]);
-    return {
-      imports: { cost: buy, entries: [received, -1] },
-      exports: { cost: -sell, entries: [supplied, -1] },
-    };
+    addFixedSupplier(model, own, pool, charges);
+    return null;
   });
 }
 
 /** Pays `rate` on the smaller of an hour's imports and exports; returns the coefficients that it adds to every meter. */
-export function addIncentive(model: LinearModel, hour: readonly MarketStep[], rate: number) {
+export function addIncentive(
+  model: LinearModel,
+  hour: readonly MarketStep[],
+  rate: number,
+): Record<keyof Meter, Entries> {
   const flows = hour.flatMap((step) => step.flows);
-  const imports = model.atMost(flows.reduce((sum, flow) => sum + flow.imports, 0));
-  const exports = model.atMost(flows.reduce((sum, flow) => sum + flow.exports, 0));
-  model.column(-rate, Infinity, [imports, 1, exports, 1]);
-  return { imports: [imports, -1], exports: [exports, -1] };
+  const importLimit = model.atMost(flows.reduce((sum, flow) => sum + flow.imports, 0));
+  const exportLimit = model.atMost(flows.reduce((sum, flow) => sum + flow.exports, 0));
+  model.column(-rate, Infinity, addTo(importLimit, exportLimit));
+
+  return { imports: takeFrom(importLimit), exports: takeFrom(exportLimit) };
 }

@@ -1,11 +1,11 @@
 /** Totals of load, imports and shared energy by member, local month and local hour. */
 
-import { localDateAt } from '../../../platform/time/local-time.ts';
 import { calendarMs } from '../../../chain/market/windows.ts';
 import { localClock } from '../../../chain/protocol/locale.ts';
 import type { Genesis } from '../../../chain/protocol/types.ts';
 import type { CommunityStep } from '../../../home/analytics/kpi/community-step.ts';
 import type { SettledStep } from '../../../home/analytics/kpi/settled-step.ts';
+import { localDateAt } from '../../../platform/time/local-time.ts';
 import { sum } from '../../../platform/util/sums.ts';
 import { DAY_MS } from '../../../platform/util/time.ts';
 import type { SavingsReport } from './types.ts';

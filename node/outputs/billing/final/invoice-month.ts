@@ -1,9 +1,9 @@
 /** Reads a chain month for its invoices, and guards against billing it twice or before it is booked. */
 
-import { isSameTimeZone } from '../../../platform/time/time-zone.ts';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { localDayStartUtcMs } from '../../../platform/time/local-time.ts';
+import { isSameTimeZone } from '../../../platform/time/time-zone.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { addMonths } from '../../../platform/util/time.ts';
 import { listIssues, readBooks } from '../books/journal.ts';

@@ -60,7 +60,33 @@ interface BillLine {
   cents: number;
 }
 
-function postingNote(period: Period, line: Line): string {
+export interface Bill {
+  number: string;
+  member: string;
+  name: string;
+  address: string;
+  /** Only a testnet's homes have one. */
+  displayName?: string;
+  openingCents: number;
+  /** They add up to the change of the balance. */
+  lines: BillLine[];
+  closingCents: number;
+  openingNanoEur: string;
+  closingNanoEur: string;
+  importWh: number;
+  exportWh: number;
+  sharedWh: number;
+  supplierVatCents: number | null;
+  savingCents: number | null;
+  /** Absent while the saving is provisional. */
+  savingBasis?: 'final' | 'unknown';
+  estimatedSteps: number;
+  simulated: Activity['simulated'];
+  /** Local time; set on the final bill only. */
+  membershipEnded: string | null;
+}
+
+function describePosting(period: Period, line: Line): string {
   const posting = line.posting!;
   const more = (wh: number) => `${wh > 0 ? '+' : ''}${withKwh(wh)}`;
   return [
@@ -74,41 +100,48 @@ function postingNote(period: Period, line: Line): string {
 }
 
 /** One line per payment and correction, and one per other kind. */
-function linesOf(period: Period, account: Activity, genesisRoot: string): BillLine[] {
+function listLines(period: Period, account: Activity, genesisRoot: string): BillLine[] {
   const { totals, postings } = account;
   const clearings = listCorrections({ hashOf: createHasher(genesisRoot) }, account).filter(
     ({ purpose }) => purpose === 'clearing',
   );
   const { untilStep } = finalSteps(period);
+
   return Object.entries(GROUP_OF).flatMap(([kind, group]) => {
     const total = totals.kinds.find((row) => row.kind === kind);
     if (total === undefined) return [];
+
     const text = STORED_TEXTS.get(total.kind) ?? kindText(total.kind);
     const common = { group, text, energyWh: total.energyWh };
     const single = postings.filter((line) => line.kind === kind && line.step < untilStep);
     if (single.length === 0)
       return [{ ...common, note: '', cents: centsOf(total.amountNanoEur, period.currency) }];
+
     return single.map((line) => ({
       ...common,
       text: clearings.some(({ hash }) => hash === line.posting!.reference)
         ? 'cleared against the invoice'
         : text,
-      note: postingNote(period, line),
+      note: describePosting(period, line),
       cents: centsOf(line.amountNanoEur, period.currency),
     }));
   });
 }
 
-function billOf(period: Period, account: Activity, genesisRoot: string) {
+function buildBill(period: Period, account: Activity, genesisRoot: string): Bill {
   const { basis, outcome } = monthOutcome(genesisRoot, account, finalSteps(period));
   const { member, totals, departedStep } = account;
   const { fromStep, untilStep } = finalSteps(period);
+
   const balances = balancesOf(account);
   const openingCents = centsOf(balances.openingNanoEur, period.currency);
   const closingCents = centsOf(balances.closingNanoEur, period.currency);
-  const lines = linesOf(period, account, genesisRoot);
+
+  // Each line is rounded by itself, so one more line carries the difference to the rounded balances.
+  const lines = listLines(period, account, genesisRoot);
   const cents = closingCents - openingCents - sumCents(lines);
   if (cents !== 0) lines.push({ group: 'rounding', text: 'rounding', note: '', energyWh: 0, cents });
+
   const departs = departedStep !== null && departedStep > fromStep && departedStep <= untilStep;
   return {
     number: `${period.month}-${member.slice('p-'.length)}`,
@@ -125,19 +158,12 @@ function billOf(period: Period, account: Activity, genesisRoot: string) {
     supplierVatCents:
       totals.tariff === null ? null : centsOf(-BigInt(totals.tariff.vatNanoEur), period.currency),
     savingCents: outcome.savingNanoEur === null ? null : centsOf(outcome.savingNanoEur, period.currency),
-    /** Absent while the saving is provisional. */
     ...(basis !== 'provisional' && { savingBasis: basis }),
     estimatedSteps: account.substitutedSteps,
     simulated: account.simulated,
-    /** Local time; set on the final bill only. */
     membershipEnded: departs ? stepTime(period, departedStep) : null,
   };
 }
-
-export type Bill = ReturnType<typeof billOf> & {
-  /** Only a testnet's homes have one. */
-  displayName?: string;
-};
 
 export interface BilledMonth extends Period {
   /** False: the bills cover only the steps that are final so far. */
@@ -152,20 +178,27 @@ export const groupCents = (bill: Bill, group: Group): number =>
  * Bills every account that was metered, changed or has a balance. `paidSinceCents`: payments less payouts booked after
  * the period, by member. Throws BILLING_NOT_FINAL.
  */
-export async function readBills(client: Caller, period: Period, member?: string) {
+export async function readBills(
+  client: Caller,
+  period: Period,
+  member?: string,
+): Promise<{ billed: BilledMonth; paidSinceCents: Record<string, number> }> {
   const steps = finalSteps(period);
   const { accounts, genesisRoot } = await readActivity(client, { ...steps, member });
+
   const bills: Bill[] = [];
   const paidSinceCents: Record<string, number> = {};
   for (const account of accounts) {
-    const bill = billOf(period, account, genesisRoot);
+    const bill = buildBill(period, account, genesisRoot);
     const isMember = account.outcome.members > 0 || bill.membershipEnded !== null;
     if (!isMember && bill.lines.length === 0 && bill.closingCents === 0) continue;
+
     bills.push(bill);
     paidSinceCents[bill.member] = account.postings
       .filter(({ step, kind }) => step >= steps.untilStep && GROUP_OF[kind] === 'payments')
       .reduce((sum, line) => sum + centsOf(line.amountNanoEur, period.currency), 0);
   }
+
   const billed: BilledMonth = { ...period, isComplete: steps.untilStep === period.untilStep, bills };
   return { billed, paidSinceCents };
 }
