@@ -4,7 +4,8 @@ import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'nod
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { pathToFileURL } from 'node:url';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { clientOf } from '../../node/daemon/rpc/client-pool.ts';
 import { readRunningFile } from '../../node/inputs/config/running-file.ts';
 import { until } from '../../node/platform/util/testing/until.ts';
@@ -101,6 +102,25 @@ it('lets a command wait for a start from its first line on, but not for a killed
   second.child.kill('SIGKILL');
   await second.exit;
   expect(await attempt('b', 'status')).toMatchObject({ code: 3, err: expect.stringMatching(/^error: /) });
+});
+
+it('stops a node whose detached daemon is still loading', LIMIT, async () => {
+  // The daemon loads only once `stop` has asked for it.
+  const hook = `import { existsSync, writeFileSync } from 'node:fs';
+    import { setTimeout } from 'node:timers/promises';
+    if (process.argv.includes('--detached') && !existsSync(${JSON.stringify(at('loading'))})) {
+      writeFileSync(${JSON.stringify(at('loading'))}, '');
+      while (!existsSync(${JSON.stringify(at('b/stop-request'))})) await setTimeout(20);
+    }`;
+  writeFileSync(at('hook.mjs'), hook);
+  vi.stubEnv('NODE_OPTIONS', `--import ${pathToFileURL(at('hook.mjs'))}`);
+  const starting = launchWattmesh('start', '--detach', '--data-dir', at('b'));
+  vi.unstubAllEnvs();
+  await until('the daemon exists', () => existsSync(at('loading')));
+
+  expect((await run('b', 'stop')).out).toContain('Stopped');
+  await starting.exit;
+  expect(await attempt('b', 'status')).toMatchObject({ code: 3 });
 });
 
 it('detaches and stops an applicant, and waits for its registration and admission', LIMIT, async () => {

@@ -4,6 +4,7 @@ import { rmSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { createClient } from '../../node/library/index.ts';
+import { IS_WINDOWS } from '../../node/platform/util/testing/platform.ts';
 import { until } from '../../node/platform/util/testing/until.ts';
 import { startTestnet } from '../kit/index.ts';
 import { build } from '../testing/daemon.ts';
@@ -61,6 +62,39 @@ it("the guide's bot bids once in every step and prints its bills, also after its
     .toMatch(new RegExp(`^step ${last}: 0 Wh filled, bill -?\\d+\\.\\d{4} EUR`, 'm'));
   expect(bot.exitCode).toBeNull();
 });
+
+it.skipIf(IS_WINDOWS)(
+  "the guide's bot prints the final bill of a step that left the topic while it was away (not on Windows)",
+  async () => {
+    const net = await start({ singleProcess: true });
+    const bot = spawn(process.execPath, [BOT, net.nodes[1].dataDir], {
+      stdio: ['ignore', 'pipe', 'inherit'],
+    });
+    onTestFinished(() => void bot.kill('SIGKILL'));
+    let printed = '';
+    bot.stdout.on('data', (text) => {
+      printed += text;
+    });
+
+    await net.advance({ blocks: 1 });
+    const { step } = (await net.node('n02').call('market_listOpenSteps')).items.at(-1);
+    await until(`the bot bids in step ${step}`, () => printed.includes(`step ${step}:`));
+
+    // The restart ends its connection, so it gets no event of these steps.
+    bot.kill('SIGSTOP');
+    await net.kill('n02');
+    await net.start('n02');
+    await net.advance({ steps: 28 });
+    bot.kill('SIGCONT');
+
+    const { lines } = await net
+      .node('n01')
+      .call('prosumer_getStatement', { id: 'n02', fromStep: step, toStep: step });
+    const eur = -lines.reduce((sum, line) => sum + Number(line.amountNanoEur), 0) / 1e9;
+    const bill = new RegExp(`^step ${step}: .*bill ${eur.toFixed(4)} EUR, final$`, 'm');
+    await until('the bot prints the final bill', () => bill.test(printed));
+  },
+);
 
 it('a client writes nothing to a new testnet in the same folder', async () => {
   const first = await start({ dir, singleProcess: true, seed: 1491 });

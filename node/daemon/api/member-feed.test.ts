@@ -7,6 +7,7 @@ import { genesisOf } from '../access/node-access.ts';
 import { createSealedOrders } from '../roles/member/sealed-orders.ts';
 import { TERMS } from '../store/chain/index/terms.ts';
 import { createMemberEvents } from './member-feed.ts';
+import * as orderList from './orders/list.ts';
 import { createEvents } from './subscriptions.ts';
 import { startWritingNode } from './testing/writing-node.ts';
 
@@ -98,6 +99,17 @@ it('keeps a step beyond the latest 24 until an event has reported it as final', 
 
   const moved = await next();
   expect([moved.fromStep, moved.steps]).toEqual([stalled.steps.at(-1).step - 23, []]);
+});
+
+it('keeps at most 192 steps while finality stalls', async () => {
+  const node = await startWritingNode();
+  const { chain } = node.access.core;
+  vi.spyOn(chain, 'finalOnDisk').mockReturnValue(chain.tip());
+  vi.spyOn(orderList, 'findRecentSteps').mockReturnValue({ first: 176, end: 200 });
+  onTestFinished(() => vi.restoreAllMocks());
+
+  const { fromStep, steps } = JSON.parse((await openFeed(node).follow().next()).changes);
+  expect([fromStep, steps.length]).toEqual([8, 192]);
 });
 
 it('reads once for all subscribers, only the steps that can have changed, and nothing without one', async () => {
