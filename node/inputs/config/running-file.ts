@@ -26,7 +26,8 @@ export type RunningFile = z.infer<typeof RunningFile>;
 export function readRunningFile(root: string): RunningFile | null {
   try {
     const record: unknown = JSON.parse(readFileSync(dataFolder(root).running, 'utf8'));
-    const running = RunningFile.parse(record);
+    // Compiling the schema would cost a command more than all its readings of this file.
+    const running = RunningFile.parse(record, { jitless: true });
     const isCopy = isCopiedRecord(record, root) || (running.origin && isCopyOf(running.origin, root));
     return isCopy ? null : running;
   } catch {
