@@ -16,8 +16,8 @@ import { fromHex } from '../../../platform/util/bytes.ts';
 import { MINUTE_MS } from '../../../platform/util/time.ts';
 import { ms, text } from '../../rpc/schema/common.ts';
 
-export const MAX_REFUSED_BLOCKS = 16;
-export const MAX_REFUSED_PER_MINER = 3;
+const MAX_REFUSED_BLOCKS = 16;
+const MAX_REFUSED_PER_MINER = 3;
 /** A miner's block is kept this long before the same miner can replace it, which bounds the rate of writes. */
 const MIN_KEPT_MS = MINUTE_MS;
 const MAX_MESSAGE_LENGTH = 500;
