@@ -1,7 +1,12 @@
 /** Tables of fields by path, kept short enough for one screen. */
+import { terminalWidth } from '../../../outputs/reports/terminal/paragraph.ts';
+import { sum } from '../../../platform/util/sums.ts';
 import { countText } from '../../../platform/util/text.ts';
 
+const GAP = '  ';
 const MAX_ROWS = 12;
+/** A whole hash is longer, and does not widen its column. */
+const MAX_CELL_WIDTH = 48;
 const SHORT_HASH_DIGITS = 12;
 
 export const shortenHash = (hash: string): string => hash.slice(0, SHORT_HASH_DIGITS);
@@ -17,13 +22,24 @@ export interface FieldRow {
   cells: string[];
 }
 
-/** Pads the columns of indented rows, which have no heading. */
-function alignRows(rows: readonly (readonly string[])[]): string[] {
+/** Pads the columns of indented rows. A path for which the terminal has no room stands above its values. */
+function alignRows(rows: readonly FieldRow[]): string[] {
   const widths: number[] = [];
-  for (const row of rows) {
-    for (const [i, cell] of row.entries()) widths[i] = Math.max(widths[i] ?? 0, cell.length);
+  let longestPath = 0;
+  for (const { path, cells } of rows) {
+    longestPath = Math.max(longestPath, path.length);
+    for (const [i, { length }] of cells.entries()) {
+      widths[i] = Math.max(widths[i] ?? 0, length > MAX_CELL_WIDTH ? 0 : length);
+    }
   }
-  return rows.map((row) => `  ${row.map((cell, i) => cell.padEnd(widths[i]!)).join('  ')}`.trimEnd());
+
+  const room = terminalWidth() - GAP.length - sum(widths.map((width) => GAP.length + width));
+  const pathWidth = Math.max(0, Math.min(longestPath, room));
+  return rows.flatMap(({ path, cells }) => {
+    const values = cells.map((cell, i) => cell.padEnd(widths[i]!));
+    const formatLine = (first: string) => ['', first.padEnd(pathWidth), ...values].join(GAP).trimEnd();
+    return path.length > pathWidth ? [GAP + path, formatLine('')] : [formatLine(path)];
+  });
 }
 
 const nameTopField = ({ path }: FieldRow): string => path.split(/[.[]/)[0]!;
@@ -36,30 +52,28 @@ function chooseGroups(groups: readonly FieldRow[][]): Set<FieldRow[]> {
   return new Set(ranked.slice(0, MAX_ROWS).map(({ group }) => group));
 }
 
-/** Unless `full`, one row stands for the same field of all entries of a list, such as every member's balance. */
-export function formatFieldRows(rows: readonly FieldRow[], { full }: { full: boolean }): string[] {
-  if (full) return alignRows(rows.map(({ path, cells }) => [path, ...cells]));
+function summariseGroup([first, ...alike]: readonly FieldRow[]): FieldRow {
+  const { path, cells } = first!;
+  return { path, cells: alike.length === 0 ? cells : [...cells, `+${alike.length} more`] };
+}
+
+/**
+ * Unless `full`, one row stands for the same field of all entries of a list, such as every member's balance.
+ * `isAbridged` tells whether a field is left out.
+ */
+export function formatFieldRows(
+  rows: readonly FieldRow[],
+  { full }: { full: boolean },
+): { lines: string[]; isAbridged: boolean } {
+  if (full) return { lines: alignRows(rows), isAbridged: false };
 
   const groups = [...Map.groupBy(rows, ({ path }) => path.replace(/\[\d+\]/g, '[]')).values()];
   const chosen = chooseGroups(groups);
-  const lines = alignRows(
-    groups
-      .filter((group) => chosen.has(group))
-      .map(([first, ...alike]) => [
-        first!.path,
-        ...first!.cells,
-        alike.length === 0 ? '' : `+${alike.length} more`,
-      ]),
-  );
+  const lines = alignRows(groups.filter((group) => chosen.has(group)).map(summariseGroup));
 
   const hidden = groups.filter((group) => !chosen.has(group)).flat();
-  if (hidden.length === 0) return lines;
-
   const places = [...new Set(hidden.map(nameTopField))].join(', ');
-  return [...lines, `  and ${countText(hidden.length, 'other field')} in ${places}`];
-}
+  if (hidden.length > 0) lines.push(`${GAP}and ${countText(hidden.length, 'other field')} in ${places}`);
 
-/** Whether `formatFieldRows` leaves out any of these fields. */
-export function isAbridged(rows: readonly FieldRow[], options: { full: boolean }): boolean {
-  return formatFieldRows(rows, options).length < rows.length || (!options.full && rows.length > MAX_ROWS);
+  return { lines, isAbridged: chosen.size < rows.length };
 }

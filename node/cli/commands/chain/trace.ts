@@ -12,7 +12,7 @@ import { connectToHolder, withId } from '../../lookup.ts';
 import { switchOption, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { namesHeight } from './blocks.ts';
-import { formatFieldRows, formatValue, isAbridged } from './field-rows.ts';
+import { formatFieldRows, formatValue } from './field-rows.ts';
 import { loadFormats } from './transactions.ts';
 
 export type Trace = Result<'chain_traceBlock'>;
@@ -73,17 +73,18 @@ function executionLines(trace: Trace, options: { full: boolean }): string[] {
     path,
     cells: [formatValue(before, options), '->', formatValue(after, options)],
   }));
-  const hasMore = !options.full && (fields.length > 0 || isAbridged(changed, options));
+  const state = formatFieldRows(changed, options);
+  const hasMore = state.isAbridged || (!options.full && fields.length > 0);
 
   return [
     '',
     ...rootLines(trace, options),
     '',
     `Receipts: ${countReceipts(receipts)}`,
-    ...(options.full ? formatFieldRows(fields, options) : []),
+    ...(options.full ? formatFieldRows(fields, options).lines : []),
     '',
     `State: ${countText(changes.length, 'field')} changed`,
-    ...formatFieldRows(changed, options),
+    ...state.lines,
     ...(hasMore ? ['', 'Add --full to list every receipt and every changed field.'] : []),
   ];
 }

@@ -3,7 +3,7 @@ import { formatTradeKind } from '../../../../chain/protocol/display-terms.ts';
 import type { TimelineFormats } from '../../../../daemon/rpc/timeline-text.ts';
 import { fieldLines, tableLines } from '../../../../outputs/reports/terminal/table.ts';
 import { countText } from '../../../../platform/util/text.ts';
-import { type FieldRow, formatFieldRows, formatValue, isAbridged, shortenHash } from '../field-rows.ts';
+import { type FieldRow, formatFieldRows, formatValue, shortenHash } from '../field-rows.ts';
 import { describeInvalidTransaction, describeViolation } from '../trace.ts';
 import type { Comparison, Disagreement, Gap } from './comparison.ts';
 import type { Difference } from './differences.ts';
@@ -76,13 +76,10 @@ function tabulateDifferences(report: Report, disagreement: Disagreement): Paragr
 
   for (const [part, differences] of Map.groupBy(disagreement.differences, ({ part }) => part)) {
     const rows = differences.map((difference) => formatDifference(report, difference));
+    const { lines, isAbridged } = formatFieldRows(rows, report);
     const note = part === 'receipts' ? identifyReceipt(report, disagreement) : null;
-    paragraphs.push([
-      `${HEADINGS[part]}:`,
-      ...formatFieldRows(rows, report),
-      ...(note === null ? [] : [note]),
-    ]);
-    hasMore ||= isAbridged(rows, report);
+    paragraphs.push([`${HEADINGS[part]}:`, ...lines, ...(note === null ? [] : [note])]);
+    hasMore ||= isAbridged;
   }
 
   const count = disagreement.differences.length;
