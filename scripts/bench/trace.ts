@@ -2,7 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { RpcClient } from '../../node/daemon/rpc/client.ts';
 import { MILESTONE_INTERVAL } from '../../node/daemon/store/chain/milestones.ts';
-import { hasCode } from '../../node/platform/util/errors.ts';
+import { ignoreCodes } from '../../node/platform/util/errors.ts';
 import { loadFoundedChain } from './ageing-chain.ts';
 import { createFolder, withNode } from './ageing-node.ts';
 import { type Benchmark, compare, median, withScratch } from './interface.ts';
@@ -14,6 +14,8 @@ const BLOCKS = MILESTONE_INTERVAL + 2048;
 const RECENT_BLOCKS = 60;
 const ROUNDS = 5;
 const PROBE_MS = 2;
+
+const inMs = (name: string, value: number) => ({ name, value, unit: 'ms' });
 
 async function time(work: () => Promise<unknown>): Promise<number> {
   const startedMs = performance.now();
@@ -65,7 +67,6 @@ async function measureArchive(client: RpcClient): Promise<Benchmark[]> {
   const idleMs = await measureLongestWait(client, delay(oldMs));
   const verifyMs = await time(() => client.call('chain_verify', { to: MILESTONE_INTERVAL }));
 
-  const inMs = (name: string, value: number) => ({ name, value, unit: 'ms' });
   return [
     compare({ ...inMs('trace-recent', recentMs), yardstick: inMs('chain_getBlock', readMs) }),
     compare({ ...inMs('trace-old', oldMs), yardstick: inMs('chain_verify up to that block', verifyMs) }),
@@ -73,23 +74,26 @@ async function measureArchive(client: RpcClient): Promise<Benchmark[]> {
   ];
 }
 
-async function measurePruned(client: RpcClient): Promise<Benchmark> {
-  const refusalMs = async (method: 'chain_getBlock' | 'chain_traceBlock'): Promise<number> => {
-    const startedMs = performance.now();
-    const error = await client
+/** The median time in which a node says that it lacks an old block. */
+async function timeRefusal(
+  client: RpcClient,
+  method: 'chain_getBlock' | 'chain_traceBlock',
+): Promise<number> {
+  const ask = async (): Promise<void> => {
+    const answer = await client
       .call(method, { height: MILESTONE_INTERVAL })
-      .catch((thrown: unknown) => thrown);
-    if (!hasCode(error, 'HISTORY_NOT_KEPT'))
-      throw new Error(`${method} does not say that the block is pruned`);
-    return performance.now() - startedMs;
+      .catch(ignoreCodes('HISTORY_NOT_KEPT'));
+    if (answer !== null) throw new Error(`${method} answers for a pruned block`);
   };
 
-  const yardstick = {
-    name: 'the refusal of chain_getBlock',
-    value: await refusalMs('chain_getBlock'),
-    unit: 'ms',
-  };
-  return compare({ name: 'trace-pruned', value: await refusalMs('chain_traceBlock'), unit: 'ms', yardstick });
+  const times: number[] = [];
+  for (let round = 0; round < ROUNDS; round++) times.push(await time(ask));
+  return median(times);
+}
+
+async function measurePruned(client: RpcClient): Promise<Benchmark> {
+  const yardstick = inMs('the refusal of chain_getBlock', await timeRefusal(client, 'chain_getBlock'));
+  return compare({ ...inMs('trace-pruned', await timeRefusal(client, 'chain_traceBlock')), yardstick });
 }
 
 export async function benchTrace({ node, dist }: { node: string; dist: string }): Promise<Benchmark[]> {
