@@ -129,6 +129,23 @@ it('prints the fork, both builds and any refusal if a node cannot trace', async 
   expect(out.match(/n04 cannot trace blocks, because its build 0\.12\.0 lacks/g)).toHaveLength(1);
 });
 
+it('lets a new block arrive before it calls a node behind', async () => {
+  const { parent } = split.chain(1).tip();
+  const node = split.connect(1);
+  const lagging = (times) => {
+    let left = times;
+    const call = async (method, params) => {
+      const result = await node.call(method, params);
+      const isLate = method === 'chain_getInfo' && left-- > 0;
+      return isLate ? { ...result, height: parent.height, hash: parent.idHex } : result;
+    };
+    return { call };
+  };
+
+  expect((await compareAsJson(split.connect(0), lagging(1))).outcome).toBe('agree');
+  expect((await compareAsJson(split.connect(0), lagging(Infinity))).outcome).toBe('behind');
+});
+
 it('asks a busy node again', async () => {
   const busy = failing(split.connect(3), ['chain_traceBlock'], 'TRACE_BUSY', 1);
   expect((await compareAsJson(split.connect(0), busy)).outcome).toBe('branches');

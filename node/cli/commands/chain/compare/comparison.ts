@@ -44,6 +44,9 @@ export interface Comparison extends Fork {
 }
 
 const RETRY_MS = 500;
+/** A lead of this many blocks may only mean that they are on their way, so the nodes are asked again. */
+const IN_FLIGHT_BLOCKS = 2;
+const IN_FLIGHT_RETRIES = 3;
 
 const otherSide = (side: Side): Side => (side === 0 ? 1 : 0);
 
@@ -159,12 +162,22 @@ function decideOutcome({ branches }: Fork, gaps: readonly Gap[]): Comparison['ou
   return ahead === 1 ? 'behind' : 'branches';
 }
 
+/** Gives a new block a moment to reach the other node, or a sound network would often seem to differ. */
+async function findSettledFork(nodes: Pair<ComparedNode>, depth: number): Promise<Fork> {
+  for (let retry = 0; ; retry++) {
+    const fork = await findFork(nodes, depth);
+    const lead = Math.max(...fork.tips.map(({ height }) => height)) - fork.shared.height;
+    if (lead === 0 || lead > IN_FLIGHT_BLOCKS || retry === IN_FLIGHT_RETRIES) return fork;
+    await delay(RETRY_MS);
+  }
+}
+
 /** `depth` bounds the blocks that are traced of each branch. */
 export async function compareNodes(
   nodes: Pair<ComparedNode>,
   { depth, timeoutMs }: { depth: number; timeoutMs: number },
 ): Promise<Comparison> {
-  const fork = await findFork(nodes, depth);
+  const fork = await findSettledFork(nodes, depth);
   const refusals = await mapBoth(nodes, readRefusals);
   const found = await findDisagreement(nodes, listSuspects(fork, refusals), timeoutMs);
 
