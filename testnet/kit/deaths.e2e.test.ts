@@ -82,3 +82,15 @@ it('excuses one exit for each declaration, and no crash', async () => {
   ]);
   await expect(net.expectExit('n09')).rejects.toMatchObject({ code: 'NODE_UNKNOWN' });
 });
+
+it('judges the other homes of a process in which one has ended', async () => {
+  const net = await start({ miners: 1, prosumers: 3, nodesPerProcess: 3, agents: false, seed: 1757 });
+  await net.advance({ steps: 1 });
+
+  await net.expectExit('n02');
+  await net.node('n02').call('node_shutdown');
+  await net.start('n02');
+  await net.node('n03').call('node_shutdown');
+
+  expect(listFailures(await net.check())).toEqual([[DEATHS, 'n03 stopped, and logged no error']]);
+});

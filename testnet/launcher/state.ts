@@ -3,6 +3,7 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import * as z from 'zod';
+import { isMarkedEnded } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { processFolder } from '../../node/inputs/community/folder.ts';
 import { Manifest } from '../../node/inputs/community/manifest.ts';
 import { identifyFolder, isCopiedRecord } from '../../node/inputs/config/folder-identity.ts';
@@ -90,7 +91,12 @@ export function writeState(dir: string, state: TestnetState): void {
 
 /** The process started last for a node, whether it still runs or not. */
 export function readNodeProcess(dir: string, name: string): NodeProcess | null {
-  return readRecord(dir, processPath(dir, name), NodeProcess);
+  const record = readRecord(dir, processPath(dir, name), NodeProcess);
+
+  // A home that has ended by itself leaves its process to the others, so its record must match no process.
+  return record !== null && isMarkedEnded(processFolder(dir, name), record.pid)
+    ? { ...record, birth: 'ended' }
+    : record;
 }
 
 export function writeNodeProcess(dir: string, name: string, record: NodeProcess): void {

@@ -10,6 +10,7 @@ import { kindOf, transactionIdHex } from '../../chain/protocol/codec.ts';
 import { isTestnetNode } from '../../inputs/community/testnet-file.ts';
 import type { DataFolder } from '../../inputs/config/data-folder.ts';
 import type { NodeConfig } from '../../inputs/config/node-config.ts';
+import { checkFolder } from '../../platform/files/folder-watch.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import { chainClock } from '../../platform/time/clock.ts';
 import { describeOrphans, describeReorganisation } from '../api/reorgs.ts';
@@ -38,7 +39,7 @@ import {
   readStamp,
 } from '../testnet-support/journal.ts';
 import { withStatedPrices } from '../testnet-support/stated-prices.ts';
-import { clearStopMark, wasCorrupted } from '../testnet-support/stop-marks.ts';
+import { clearStopMark, markEnded, wasCorrupted } from '../testnet-support/stop-marks.ts';
 import type { Teardown } from './teardown.ts';
 
 /** Readers count a line of over 2 MiB as damage. Other nodes' journals link the blocks below these. */
@@ -117,6 +118,11 @@ export function observeTestnet(
       if (notice.type === 'dropped') noteDrop(journal, core, notice);
     },
   };
+}
+
+/** Tells the testnet of a node that has ended while its process runs on. Its launcher sees only processes. */
+export function noteLoneEnd(dataDir: string): void {
+  if (checkFolder(dataDir) === null) markEnded(dataDir);
 }
 
 /** The state of a simulated home, whose deliveries a testnet records. */

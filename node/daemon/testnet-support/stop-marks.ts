@@ -1,13 +1,14 @@
 /** Files in a process's folder say that a command stopped, paused, saved, corrupted or attacked it, which tells that from a defect. */
 import { appendFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { METERS, processFolder } from '../../inputs/community/folder.ts';
+import { findOwningTestnet, METERS, processFolder } from '../../inputs/community/folder.ts';
 import { requireFolder } from '../../platform/files/folder-watch.ts';
 
 const MARK = 'stopped';
 const CORRUPTED = 'corrupted';
 const ATTACKED = 'attacked';
 const SAVED = 'saved';
+const ENDED = 'ended';
 
 /** Throws FOLDER_GONE. */
 function locateForWriting(folder: string, name: string): string {
@@ -64,6 +65,16 @@ export function isMarkedPaused(folder: string, pid: number): boolean {
     if (code === 'ENOENT' || code === 'ENOTDIR') return false;
     throw error;
   }
+}
+
+/** Says that a testnet's node has ended, although this process runs on for other nodes. Any other node gets no mark. */
+export function markEnded(folder: string): void {
+  if (findOwningTestnet(folder) !== null) writeFileSync(locateForWriting(folder, ENDED), String(process.pid));
+}
+
+export function isMarkedEnded(folder: string, pid: number): boolean {
+  const path = join(folder, ENDED);
+  return existsSync(path) && readFileSync(path, 'utf8') === String(pid);
 }
 
 export function clearStopMark(folder: string): void {
