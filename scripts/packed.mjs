@@ -49,8 +49,19 @@ function run(cwd, command, ...words) {
 /** PDFs need the fonts and tables that lie beside the bundles. */
 function tryInvoices(folder, command) {
   const meters = join(ROOT, 'docs/examples/meters');
-  run(folder, ...command, 'community', 'init', '--from', meters, '--time-zone', 'Europe/Rome');
-  const month = ['--month', '2025-04', '--from', '2025-04-28', '--export-meters', 'none'];
+  run(
+    folder,
+    ...command,
+    'community',
+    'init',
+    '--from',
+    meters,
+    '--time-zone',
+    'Europe/Rome',
+    '--export-meters',
+    'none',
+  );
+  const month = ['--month', '2025-04', '--from', '2025-04-28'];
   run(folder, ...command, 'billing', 'close', '--community', 'community.json5', ...month);
 }
 

@@ -39,6 +39,10 @@ const RUN_SETTINGS: Readonly<Record<string, string>> = {
   'step-minutes': 'set step_minutes in a file for --config; see docs/reference/seed-config.md',
 };
 
+/** Leaving out the option would bill a plant whose heading says "consumption" as a consumer. */
+const EXPORT_METERS_REMEDY =
+  'In the community file, let the list "meterChoices" have {"meter":"METER","direction":"export"} for each meter that feeds in, and for no other. Then repeat the command without --export-meters';
+
 /** The flags that a message calls unknown. yargs lists `--step-minutes` a second time, as `stepMinutes`. */
 function listUnknownFlags(message: string): string[] {
   const names = /^unknown arguments?: (.*)$/.exec(message)?.[1]?.split(', ') ?? [];
@@ -158,6 +162,8 @@ async function explainMistake({ message, looseWords }: ParseError, words: readon
     const setting = unknown.find((name) => isRun && Object.hasOwn(RUN_SETTINGS, name));
     const cause = `unknown argument${unknown.length === 1 ? '' : 's'}: ${unknown.join(', ')}`;
     if (setting !== undefined) throw usageError(cause, RUN_SETTINGS[setting]!);
+    if (command.path[0] === 'billing' && unknown.includes('export-meters'))
+      throw usageError(cause, EXPORT_METERS_REMEDY);
 
     const guessed = surplus.length === 0 ? null : await guessOtherMeaning(command, words);
     if (guessed !== null) throw usageError(cause, guessed);

@@ -76,12 +76,17 @@ it("names the setting that keeps Shop's hour of 60 kWh, which an estimate would 
   expect(err).toMatch(new RegExp(`"Shop": import ${billed} kWh, now .*"connectionKw".*--recalculate`, 's'));
 });
 
-it('closes the next month as 0.11.0 did, without asking for the directions and units that it guessed', async () => {
+it('closes the next month as 0.11.0 did, and asks only for the unit that it guessed', async () => {
   const { at, edit, next } = restore('0.11.0-from-files.zip');
   const close = ['close', '--month=2026-07', '--community', at('community.json5')];
   expect((await run('billing', ...close)).err).toMatch(/error: .*"Mill".*registerFactor/s);
 
   edit(...MILL);
+  const { err } = await run('billing', ...close);
+  expect(err).not.toContain('In which direction');
+
+  const entry = /\{ "layout".*"UNIT" \}/.exec(err)[0].replace('UNIT', 'kWh');
+  edit('"fileChoices": [', `"fileChoices": [${entry},`);
   const july = await runBilling(...close);
   expect(july.bills).toMatchObject(next);
 });

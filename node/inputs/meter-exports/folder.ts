@@ -10,6 +10,16 @@ import type { ColumnUse } from './column-uses.ts';
 import type { Stamp } from './file.ts';
 import { type Download, type GuessedSeries, listGuessedSeries } from './guessed-directions.ts';
 import { roleNamedIn, withoutDirection } from './headings.ts';
+import {
+  appliesTo,
+  bindToFiles,
+  COLUMN_KEYS,
+  findUsualChoice,
+  isOneWay,
+  listFileFlows,
+  type MeterChoice,
+  type MeterSource,
+} from './meter-choices.ts';
 import type { ProfileReader } from './reader.ts';
 import {
   CHANNELS,
@@ -21,7 +31,6 @@ import {
   periodOf,
   type Series,
 } from './series.ts';
-import type { ProfileSource } from './source.ts';
 import { isPerKwp } from './units.ts';
 
 export interface FoundMeter {
@@ -37,17 +46,19 @@ export interface FoundMeter {
   /** Import and export, or load and PV. */
   readonly flows: readonly {
     readonly channel: Channel;
-    readonly source: ProfileSource;
+    readonly source: MeterSource;
     readonly series: Series;
     readonly byFile: readonly FileSeries[];
     readonly allocation: Allocation | undefined;
     readonly needsKwp: boolean;
   }[];
-  /** The times for which no file states the direction. */
-  readonly guessed: readonly Omit<GuessedSeries, 'download'>[];
-  /** The flows with the user's direction in place of the guess. A pair of import and export stays as it is. */
-  direct(direction: 'import' | 'export' | undefined): FoundMeter['flows'];
+  /** The notices of reading `flows`. */
+  readonly notices: readonly string[];
+  /** Reads the meter as its entries say. `guessed` are the times for which no file or layout's entry gives the direction. */
+  apply(choices: readonly MeterChoice[]): MeterFlows & { readonly guessed: readonly GuessedSeries[] };
 }
+
+type MeterFlows = Pick<FoundMeter, 'flows' | 'notices'>;
 
 /** How a file was read. Its path is relative to the folder. */
 export interface ReadFile {
@@ -63,7 +74,7 @@ export interface LeftOutFile {
   readonly remedy: string;
 }
 
-type ReadOptions = Omit<ProfileSource, 'file'>;
+type ReadOptions = Omit<MeterSource, 'file'>;
 
 const DATA_FILE = /(?:\.(?:csv|tsv|txt|xlsx?|ods|xml|edi|mscons|gz|zip))+$/i;
 const OPEN_DOCUMENT = /\.ods$/i;
@@ -223,27 +234,55 @@ function flowsOf(
   });
 }
 
-/** `read` gives the flows of some downloads. */
-function findDirections(
+/** Reads a download again if an entry may change its channels. */
+function readAgain(
+  download: Download,
   group: readonly Download[],
-  read: (downloads: readonly Download[], direction?: Channel) => FoundMeter['flows'],
-): Pick<FoundMeter, 'flows' | 'guessed' | 'direct'> {
-  const flows = read(group);
-  const guessed = listGuessedSeries(group);
+  reader: ProfileReader,
+  options: ReadOptions,
+): Download {
+  const [file] = listFileFlows([download]);
+  const changesChannels = (choice: MeterChoice) =>
+    (choice.direction !== undefined || COLUMN_KEYS.some((key) => choice[key] !== undefined)) &&
+    appliesTo(choice, file!);
+  if (!options.choices?.some(changesChannels)) return download;
 
-  const direct: FoundMeter['direct'] = (direction) => {
-    if (direction === undefined) return flows;
-    const wrong = guessed.filter(({ download, isPaired }) => !isPaired && !download.channels[direction]);
-    if (wrong.length === 0) return flows;
+  const source = { file: download.file, ...options, ...(!download.isAlone && { meter: download.id }) };
+  const { channels } = reader.meters(source).meters[0]!;
+  return directed({ ...download, channels }, group, new Set());
+}
 
-    const corrected = group.map((own) =>
-      wrong.some(({ download }) => download === own)
-        ? { ...own, channels: { [direction]: Object.values(own.channels)[0] } }
-        : own,
-    );
-    return read(corrected, direction);
+function readMeter(
+  group: readonly Download[],
+  reader: ProfileReader,
+  given: ReadOptions,
+): MeterFlows & Pick<FoundMeter, 'apply'> {
+  const read = (downloads: readonly Download[], options: ReadOptions): MeterFlows => {
+    const notices = new Set<string>();
+    return { flows: flowsOf(downloads, reader, options, notices), notices: [...notices] };
   };
-  return { flows, guessed, direct };
+  const stated = read(group, given);
+
+  const apply: FoundMeter['apply'] = (saved) => {
+    const choices = bindToFiles(saved, listFileFlows(group));
+    const options = choices.length === 0 ? given : { ...given, choices };
+    const downloads = group.map((download) => readAgain(download, group, reader, options));
+    const guessed = listGuessedSeries(downloads);
+
+    // The user's direction replaces a guess, unless that is one of a pair.
+    const { direction } = findUsualChoice(saved) ?? {};
+    const wrong = guessed.flatMap(({ download, isPaired }) =>
+      isOneWay(direction) && !isPaired && !download.channels[direction] ? download : [],
+    );
+    if (!isOneWay(direction) || wrong.length === 0)
+      return { guessed, ...(choices.length === 0 ? stated : read(downloads, options)) };
+
+    const corrected = downloads.map((own) =>
+      wrong.includes(own) ? { ...own, channels: { [direction]: Object.values(own.channels)[0] } } : own,
+    );
+    return { guessed, ...read(corrected, { ...options, direction }) };
+  };
+  return { ...stated, apply };
 }
 
 /** For each meter the first of its folder, file name and number that no other meter shares. */
@@ -337,6 +376,10 @@ export function findFolderMeters(
       notices.add(
         `${listOf(group.map((part) => part.file))} are read as one meter, because each calls it "${id}"; if they are several, replace that text with each meter's number`,
       );
+
+    const read = readMeter(group, reader, options);
+    for (const notice of read.notices) notices.add(notice);
+
     const holder = group.findLast((own) => own.holder)?.holder;
     return {
       name: names[i]!,
@@ -344,9 +387,7 @@ export function findFolderMeters(
       holder: holder?.slice(0, MAX_NAME_LENGTH - 10).trim(),
       layout,
       fileKey: isAlone ? fileKeyOf(file) : '',
-      ...findDirections(group, (own, direction) =>
-        flowsOf(own, reader, { ...options, ...(direction && { direction }) }, notices),
-      ),
+      ...read,
     };
   });
   const unread = [...errors].map(([file, { message, remedy }]): LeftOutFile => ({ file, message, remedy }));

@@ -1,6 +1,6 @@
 /** Finds the series of a meter whose direction no file states. */
 import type { Meter } from './reader.ts';
-import { CHANNELS, type Period, periodOf } from './series.ts';
+import { CHANNELS, coverEachOther, isDrawn, type Period, periodOf } from './series.ts';
 
 /** One meter in one file. */
 export interface Download extends Meter {
@@ -22,26 +22,20 @@ export interface GuessedSeries extends Period {
 export const isDirectionNotice = (notice: string): boolean =>
   / names no direction and is read as import$|" is read as (?:import|export): /.test(notice);
 
-/** Consecutive downloads may overlap a little. */
-const coversMost = (one: Period, other: Period): boolean =>
-  2 * (Math.min(one.endMs, other.endMs) - Math.max(one.startMs, other.startMs)) > other.endMs - other.startMs;
-
 export function listGuessedSeries(downloads: readonly Download[]): GuessedSeries[] {
   const all = downloads.flatMap((download) =>
     CHANNELS.flatMap((channel) =>
       (download.channels[channel]?.byFile ?? []).map(({ series, origin }) => ({
         ...periodOf(series),
         download,
-        isDraw: channel === 'import' || channel === 'load',
+        isDraw: isDrawn(channel),
         isGuessed: origin?.isDirectionGuessed === true && !download.isDirectedByName,
       })),
     ),
   );
 
   return all.flatMap((own) => {
-    const opposite = all.filter(
-      (other) => other.isDraw !== own.isDraw && (coversMost(other, own) || coversMost(own, other)),
-    );
+    const opposite = all.filter((other) => other.isDraw !== own.isDraw && coverEachOther(own, other));
 
     // Beside a stated feed-in, a meter's other series can only be what it draws.
     const isImplied = own.isDraw && opposite.some(({ isGuessed }) => !isGuessed);

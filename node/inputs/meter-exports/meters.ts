@@ -3,7 +3,7 @@
 import { listOf, TableError } from '../tables/table.ts';
 import { narrow } from '../tables/time-columns.ts';
 import { areParts, type ChannelColumns, channelsOf } from './channels.ts';
-import { ChoiceError } from './choices.ts';
+import { ChoiceError, type ChoiceKey } from './choices.ts';
 import {
   isDraw,
   isPart,
@@ -15,14 +15,13 @@ import {
   unknownDirection,
   withoutRepetitions,
 } from './directions.ts';
-import type { Column, ProfileFile } from './file.ts';
+import type { Column, OpenFile, ProfileFile } from './file.ts';
 import { namesPlace, namesSubflow, namesTotal } from './headings.ts';
 import { isZero, repetitionOf } from './relations.ts';
 import { CHANNELS, type Channel } from './series.ts';
-import type { ProfileSource } from './source.ts';
 import { isPerKwp } from './units.ts';
 
-type Selection = Omit<ProfileSource, 'file'>;
+type Selection = Omit<OpenFile['options'], 'file'>;
 
 /** More numbered columns than a meter has phases. */
 const MIN_NUMBERED = 4;
@@ -30,7 +29,7 @@ const MIN_NUMBERED = 4;
 /** Such a column is some meter's, so it is never left out for want of a unit. */
 const hasOwnNumber = ({ meter, heading }: Column): boolean => meter === '' && /\d{6}/.test(heading);
 
-export function columnsNamed(file: ProfileFile, wanted: string, option: keyof Selection): readonly Column[] {
+export function columnsNamed(file: ProfileFile, wanted: string, option: ChoiceKey): readonly Column[] {
   const plain = (text: string) => text.normalize().trim().toLowerCase();
   const named = file.columns.filter(({ name, heading }) =>
     [name, heading, `${name} ${heading}`].map(plain).includes(plain(wanted)),
@@ -95,11 +94,22 @@ function withoutMarked(inquiry: ReadContext, columns: readonly Column[], { meter
 /** The columns that may hold electrical energy, with the roles that the user chose. */
 function candidates(inquiry: ReadContext, selection: Selection): readonly Column[] {
   const { file } = inquiry;
+
+  // The chosen columns make up one meter, which may be the one that is selected by its heading.
+  const findOwner = ({ owner }: Column) => (owner === selection.meter ? owner : '');
   const chosen = CHANNELS.flatMap((role) =>
     [selection[`${role}Column`] ?? []]
       .flat()
       .flatMap((name) => columnsNamed(file, name, `${role}Column`))
-      .map((column): Column => ({ ...column, role, reason: 'it was chosen', statedBy: 'user', owner: '' })),
+      .map(
+        (column): Column => ({
+          ...column,
+          role,
+          reason: 'it was chosen',
+          statedBy: 'user',
+          owner: findOwner(column),
+        }),
+      ),
   );
   const twice = chosen.find((column, i) => chosen.findIndex(({ index }) => index === column.index) < i);
   if (twice !== undefined)
@@ -227,7 +237,8 @@ function selectMeter(
 /** The selected meters by id, which is '' for an unnamed one, and why the other columns are not used. Throws TableError. */
 export function findMeters(file: ProfileFile, selection: Selection, wanted?: Channel) {
   const isChosen = CHANNELS.some((channel) => selection[`${channel}Column`] !== undefined);
-  const inquiry: ReadContext = { file, direction: selection.direction, wanted, isChosen, leftOut: new Map() };
+  const { direction, defersDirection } = selection;
+  const inquiry: ReadContext = { file, direction, defersDirection, wanted, isChosen, leftOut: new Map() };
   const selected = selectMeter(inquiry, candidates(inquiry, selection), selection.meter);
   const meters = new Map<string, ChannelColumns>();
   for (const [stated, all] of Map.groupBy(selected, ({ meter }) => meter)) {
@@ -245,15 +256,23 @@ export function findMeters(file: ProfileFile, selection: Selection, wanted?: Cha
 
 const COUNTERPARTS = { import: 'load', load: 'import', export: 'pv', pv: 'export' } as const;
 
-/** The columns of one channel of one meter. Throws TableError. */
-export function findChannel(file: ProfileFile, selection: Selection, channel: Channel): readonly Column[] {
+/** The one meter that has a channel, or else the file's only meter. Throws TableError. */
+export function findMeter(file: ProfileFile, selection: Selection, channel: Channel): ChannelColumns {
   const found = [...findMeters(file, selection, channel).meters];
   const meters = narrow(found, ([, columns]) => columns[channel].length > 0);
   if (meters.length > 1) {
     const remedy = `choose among ${listOf(meters.map(([id]) => id))}`;
     throw new TableError(file.headerLine, `the file holds ${meters.length} meters`, remedy, 'series');
   }
-  const columns = meters[0]![1];
+  return meters[0]![1];
+}
+
+/** The columns that give a channel of a meter. Throws TableError. */
+export function findChannel(
+  { file, options: selection }: OpenFile,
+  columns: ChannelColumns,
+  channel: Channel,
+): readonly Column[] {
   if (columns[channel].length > 0) return columns[channel];
   const present = CHANNELS.filter((name) => columns[name].length > 0);
   const all = [...new Set(present.flatMap((name) => columns[name]))];

@@ -2,7 +2,7 @@
 import { isFeed } from './directions.ts';
 import { isRemainder } from './doubts.ts';
 import type { Column, FilePart, ProfileFile } from './file.ts';
-import { joinPeriods, type Origin, type Period } from './series.ts';
+import { isDrawn, joinPeriods, type Origin, type Period } from './series.ts';
 
 /** A register measures from its first row to its last. */
 function listRows({ timeline: { startMs, endMs, stampMs } }: Column, isRegister: boolean): Period[] {
@@ -16,23 +16,31 @@ function hasGuessedDirection(file: ProfileFile, { index, role, isInferred }: Col
 }
 
 export function describeOrigin(part: FilePart, summands: readonly { cumulative: boolean }[]): Origin {
-  const { file, options, columns } = part;
+  const { file, options, columns, channel, isConfirmed } = part;
   const lacksUnit = options.unit === undefined && columns.some(({ unit }) => unit === undefined);
   const first = columns[0]!;
 
   // Only the user can tell what a home's own use left of its generation from what sharing left.
   const isChosenFeed = isFeed(first) && (first.statedBy === 'user' || options.column !== undefined);
 
+  const hasOption =
+    (options.importColumn ?? options.loadColumn ?? options.direction ?? options[`${channel}Column`]) !==
+    undefined;
+
+  // Without an option, only a consumption that follows the sun has a role that counts as the user's.
+  const isSolarConsumption = first.statedBy === 'user' && !hasOption && isDrawn(channel);
+
   return {
     path: file.path,
     layout: file.layoutName,
     columns: columns.length > 1 ? columns.map(({ name }) => name) : first.name,
-    isChosen:
-      first.statedBy === 'user' &&
-      (options.importColumn ?? options.loadColumn ?? options.direction) !== undefined,
+    channel,
+    opposite: [...new Set(part.opposite.map(({ name }) => name))],
+    isChosen: isConfirmed || (first.statedBy === 'user' && hasOption),
+    isSolar: file.layout.hasTrueDirections ? false : isSolarConsumption || undefined,
     isRemainder: !isChosenFeed && columns.every((column) => isRemainder(file, column)),
     rows: joinPeriods(columns.flatMap((column, i) => listRows(column, summands[i]!.cumulative))),
-    isDirectionGuessed: columns.some((column) => hasGuessedDirection(file, column)),
+    isDirectionGuessed: !isConfirmed && columns.some((column) => hasGuessedDirection(file, column)),
     layoutWithoutUnit: lacksUnit ? file.layoutName : undefined,
   };
 }

@@ -1,5 +1,8 @@
 /** Finds the cumulative register of a file that counts a channel's energy. Its heading decides that, and never the values. */
+import { localDayStartUtcMs, nextDate } from '../../platform/time/local-time.ts';
 import { nearestRankQuantile } from '../../platform/util/statistics.ts';
+import { sumBy } from '../../platform/util/sums.ts';
+import { HOUR_MS } from '../../platform/util/time.ts';
 import { narrow } from '../tables/time-columns.ts';
 import { computePowerW, findUsualPeakW } from './connection.ts';
 import { trendOf } from './cumulative.ts';
@@ -8,10 +11,13 @@ import type { Column, FilePart, ProfileFile } from './file.ts';
 import { isSameOwner, namesPlace, namesRegister, namesSubflow } from './headings.ts';
 import { findRegisterFactor } from './register-factor.ts';
 import { listSteps, withoutGlitches } from './registers.ts';
-import { formOf, isZero, numbersOf } from './relations.ts';
-import type { Channel, Register, RegisterReading, Series } from './series.ts';
+import { countOf, formOf, isReversedNet, isZero, numbersOf } from './relations.ts';
+import type { Channel, Period, Register, RegisterReading, Series } from './series.ts';
 import type { ProfileSource } from './source.ts';
+import { MIN_TOLERANCE_WH } from './sum-check.ts';
 import { isPerKwp, isPower, type ProfileUnit, scaleOf } from './units.ts';
+
+type RegisterOptions = Pick<ProfileSource, 'registerDirection' | 'importSign' | 'unit'>;
 
 /** Glitches and resets. A counter of the day's yield or of a net flow falls more often, and proves nothing. */
 const FREE_FALLS = 5;
@@ -71,7 +77,12 @@ export function readOwnRegister(
 
 /** A register's word also heads values per interval, and some registers have no such word. So it must rise too. */
 function isRegister(file: ProfileFile, column: Column): boolean {
-  if (column.isMarked || isPower(column.unit) || isZero(column) || !seldomFalls(column)) return false;
+  if (column.isMarked || isPower(column.unit) || isZero(column)) return false;
+
+  // The meter's other files continue a single reading. A single "total" is the file's own sum.
+  if (countOf(column) === 1) return namesRegister(column.name.replace(/total/gi, ''));
+
+  if (!seldomFalls(column)) return false;
   if (formOf(file, column) === 'register') return column.unit !== undefined || namesRegister(column.name);
   return namesRegister(column.name) && trendOf(column).rises.length <= FREE_FALLS;
 }
@@ -84,24 +95,48 @@ function countsOther(register: Column, values: Column, others: readonly Column[]
   return others.some((other) => isSameOwner(other, register)) || (namesPlace(owner) && values.owner !== '');
 }
 
+function sumNegativeWh(column: Column, unit = column.unit ?? 'kWh'): number {
+  const { startMs, endMs } = column.timeline;
+  const hoursAt = (i: number) => (isPower(unit) ? (endMs[i]! - startMs[i]!) / HOUR_MS : 1);
+  return (
+    scaleOf(unit) *
+    numbersOf(column).reduce((sum, value, i) => (value < 0 ? sum - value * hoursAt(i) : sum), 0)
+  );
+}
+
+/**
+ * A net flow lacks what the registers of both directions counted within one interval, so it is not compared. An import
+ * with a few negative corrections is no net flow.
+ */
+function isNetFlow(
+  file: ProfileFile,
+  columns: readonly Column[],
+  channel: Channel,
+  options: RegisterOptions,
+): boolean {
+  if (!columns[0]!.isSigned) return false;
+  if (channel !== 'import' || options.importSign === 'negative' || isReversedNet(file, columns[0]!))
+    return true;
+  return sumBy(columns, (column) => sumNegativeWh(column, options.unit)) > MIN_TOLERANCE_WH;
+}
+
 /** The register beside a channel's values, or its tariffs. It `isUndirected` if it may as well count the other direction. */
 export function findRegisterColumns(
   file: ProfileFile,
   columns: readonly Column[],
   channel: Channel,
-  registerDirection?: ProfileSource['registerDirection'],
+  options: RegisterOptions = {},
 ): { registers: readonly Column[]; isUndirected: boolean } {
+  if (isNetFlow(file, columns, channel, options)) return { registers: [], isUndirected: false };
+
+  const { registerDirection } = options;
   const values = file.columns[columns[0]!.index]!;
   const others = file.columns
     .filter(({ meter, role }) => meter === values.meter && role !== 'other')
     .filter(({ index }) => columns.every((own) => own.index !== index))
     .map((column) => (column.legible ? { ...column, values: column.legible } : column));
   const energies = others.filter((column) => !isRegister(file, column) && !isZero(column));
-
-  // A net flow lacks what the registers of both directions counted within one interval.
-  const all = others.filter(
-    (column) => !columns[0]!.isSigned && isRegister(file, column) && !countsOther(column, values, energies),
-  );
+  const all = others.filter((column) => isRegister(file, column) && !countsOther(column, values, energies));
 
   const isDrawn = channel === 'import' || channel === 'load';
   const [isAlike, isOpposite] = isDrawn ? [isDraw, isFeed] : [isFeed, isDraw];
@@ -143,9 +178,17 @@ function seemsWh(readings: readonly RegisterReading[], values: Series): boolean 
   return readings.every(({ wh }) => wh % 1000 === 0) && nearestRankQuantile(powers, 0.5) > limitW;
 }
 
+/** The days on which the meter was replaced. */
+function listReplacements({ file, meterChoices }: FilePart): Period[] {
+  const startOf = (day: string) => localDayStartUtcMs(day, file.localZone);
+  return meterChoices.flatMap(({ replacedOn: day }) =>
+    day ? { startMs: startOf(day), endMs: startOf(nextDate(day)) } : [],
+  );
+}
+
 export function readRegisterBeside(part: FilePart, series: Series): Register | undefined {
   const { file, options, columns, channel } = part;
-  const { registers, isUndirected } = findRegisterColumns(file, columns, channel, options.registerDirection);
+  const { registers, isUndirected } = findRegisterColumns(file, columns, channel, options);
   if (registers.length === 0) return undefined;
 
   const readings = sumReadings(registers);
@@ -154,6 +197,7 @@ export function readRegisterBeside(part: FilePart, series: Series): Register | u
     kind: isUndirected ? 'undirected' : 'beside',
     factor: findRegisterFactor(file, registers[0]!, options) ?? (isWh ? 1 / 1000 : undefined),
     tariffs: registers.length,
+    replacements: listReplacements(part),
     readings,
   };
 }

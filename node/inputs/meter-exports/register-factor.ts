@@ -39,6 +39,6 @@ export function checkRegisterFactor(
     file.headerLine,
     `the factor ${registerFactor} would multiply the registers of ${listOf(ids)}`,
     () =>
-      `name each meter that has a transformer in the community file's "fileChoices", such as "registerFactor": ${JSON.stringify({ [ids[0]!]: registerFactor })}`,
+      `remove it, and give each meter that has a transformer an entry in the community file's "meterChoices", such as ${JSON.stringify({ meter: ids[0], registerFactor })}`,
   );
 }

@@ -184,11 +184,16 @@ function provesZero({ digitWh, meanW }: Comparison, { missing }: Stretch): boole
 }
 
 const isUndirected = ({ register }: FileSeries): boolean =>
-  register?.kind === 'undirected' && register.readings.length > 1;
+  register?.kind === 'undirected' && register.readings.length > 0;
 
 function clipUndirected(file: FileSeries, { startMs, endMs }: Period): FileSeries {
-  const readings = file.register?.readings.filter(({ atMs }) => startMs <= atMs && atMs <= endMs) ?? [];
-  return isUndirected(file) ? { ...file, register: { ...file.register!, readings } } : file;
+  if (!isUndirected(file)) return file;
+  const all = file.register!.readings;
+  const within = all.filter(({ atMs }) => startMs <= atMs && atMs <= endMs);
+
+  // A file that only touches the period says nothing about it.
+  const readings = within.length === 1 && all.length > 1 ? [] : within;
+  return { ...file, register: { ...file.register!, readings } };
 }
 
 /**

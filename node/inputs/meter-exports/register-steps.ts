@@ -165,6 +165,22 @@ function placeMoves(readings: readonly RegisterReading[], values: Series, factor
   return moves.map(({ atMs, wh }) => ({ atMs: atMs + shiftMs, wh }));
 }
 
+/** Decides which jumps beside values are a new meter. Values that are too small lower the limit, so that any rise is a jump. */
+function judgeJumps(steps: readonly RegisterStep[], replacements: readonly Period[]): RegisterStep[] {
+  const jumps = (step?: RegisterStep) => step?.isChange === true && !step.isOwn && step.riseWh > 0;
+
+  return steps.map((step, i) => {
+    if (!step.isOwn && replacements.some((day) => overlaps(day, step))) return { ...step, isChange: true };
+
+    // Nobody replaces a meter twice in a row.
+    const isRepeated = jumps(steps[i - 1]) || jumps(steps[i + 1]);
+
+    // Only other steps can show that the values are sound, and a step of a month has none in that month.
+    const isAlone = steps.length === 1 || step.endMs - step.startMs > MOST_OF_A_MONTH_MS;
+    return jumps(step) && (isRepeated || isAlone) ? { ...step, isChange: false } : step;
+  });
+}
+
 /** `values` is the files' merged series. Undefined if they have no register. */
 export function joinRegister(
   files: readonly FileSeries[],
@@ -172,7 +188,7 @@ export function joinRegister(
   limitW: number,
 ): MeterRegister | undefined {
   const registers = files
-    .flatMap(({ register }) => (register !== undefined && register.readings.length > 1 ? register : []))
+    .flatMap(({ register }) => (register !== undefined && register.readings.length > 0 ? register : []))
     .sort((a, b) => findPeriod(a).endMs - findPeriod(b).endMs);
   const readings = joinReadings(registers);
   if (readings.length < 2) return undefined;
@@ -201,10 +217,9 @@ export function joinRegister(
     return { startMs, endMs, readingWh, riseWh, valuesWh, isOwn, isChange: riseWh < 0 || isJump };
   });
 
-  // Nobody replaces a meter twice in a row: these values are too small for the limit that follows from them.
-  const jumps = (step?: RegisterStep) => step?.isChange === true && !step.isOwn && step.riseWh > 0;
-  const judged = steps.map((step, i) =>
-    jumps(step) && (jumps(steps[i - 1]) || jumps(steps[i + 1])) ? { ...step, isChange: false } : step,
+  const judged = judgeJumps(
+    steps,
+    registers.flatMap((own) => own.replacements ?? []),
   );
 
   // A file without a register is not checked by its neighbours.

@@ -4,6 +4,8 @@ import { partitionPoint } from '../../platform/util/binary-search.ts';
 export const CHANNELS = ['import', 'export', 'load', 'pv'] as const;
 export type Channel = (typeof CHANNELS)[number];
 
+export const isDrawn = (channel: Channel): boolean => channel === 'import' || channel === 'load';
+
 export interface Period {
   readonly startMs: number;
   readonly endMs: number;
@@ -41,6 +43,8 @@ export interface Register {
   readonly factor?: number | undefined;
   /** How many registers beside the values were added. Each is rounded by itself. */
   readonly tariffs?: number;
+  /** The days on which the user says that the meter was replaced. */
+  readonly replacements?: readonly Period[];
   /** In order of time. Without a unit, they are taken for kWh. */
   readonly readings: readonly RegisterReading[];
 }
@@ -50,8 +54,14 @@ export interface Origin {
   readonly layout: string;
   /** The name of the column, or of those that are added. */
   readonly columns: string | readonly string[];
-  /** Whether an option says that these columns hold what the meter draws. */
+  /** What the headings call them. A meter's entry may have it read as the opposite. */
+  readonly channel: Channel;
+  /** The names of the meter's columns for the other direction in this file. */
+  readonly opposite: readonly string[];
+  /** Whether the user has said in which direction these columns flow. */
   readonly isChosen: boolean;
+  /** Set if the file decides whether an import may be solar generation, whichever of its days are billed. */
+  readonly isSolar: boolean | undefined;
   /** Whether the series is only what is left after sharing. */
   readonly isRemainder: boolean;
   /** The times for which the file has rows, even empty ones. */
@@ -83,6 +93,13 @@ export const periodOf = (series: Series): Period => ({
   endMs: series.endMs.at(-1)!,
 });
 export const overlaps = (a: Period, b: Period): boolean => a.startMs < b.endMs && b.startMs < a.endMs;
+
+const coversMost = (one: Period, other: Period): boolean =>
+  2 * (Math.min(one.endMs, other.endMs) - Math.max(one.startMs, other.startMs)) > other.endMs - other.startMs;
+
+/** Whether two downloads are of the same time. Consecutive ones may overlap a little. */
+export const coverEachOther = (a: Period, b: Period): boolean => coversMost(a, b) || coversMost(b, a);
+
 export const totalWh = ({ wh }: Pick<Series, 'wh'>): number => wh.reduce((sum, value) => sum + value, 0);
 
 export const intervalsOf = ({ startMs, endMs, wh }: Series): Interval[] =>

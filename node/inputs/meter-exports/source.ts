@@ -5,7 +5,7 @@ import { CHANNELS } from './series.ts';
 import { PROFILE_UNITS } from './units.ts';
 
 const path = z.string().min(1);
-const factor = z.number().positive().max(100_000);
+export const factorSchema = z.number().positive().max(100_000);
 const columnsOf = (flow: string) =>
   z
     .union([z.string(), z.array(z.string()).min(1)])
@@ -30,7 +30,7 @@ export const profileSourceSchema = z.strictObject({
     .optional()
     .describe('False bills a file whose totals, register or allocation do not add up; default true'),
   registerFactor: z
-    .union([factor, z.record(z.string(), factor)])
+    .union([factorSchema, z.record(z.string(), factorSchema)])
     .optional()
     .describe('Factor of a current transformer, by meter in a file of several; default 1'),
   registerDirection: z

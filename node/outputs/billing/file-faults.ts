@@ -1,104 +1,113 @@
 /** Signs that a meter's files do not hold its energy. Only the files and readings of the billed time are judged. */
-import { basename, dirname } from 'node:path';
-import { patternFor } from '../../inputs/meter-exports/choices.ts';
-import { followsSun } from '../../inputs/meter-exports/daylight.ts';
 import { findPowerMismatch } from '../../inputs/meter-exports/power-check.ts';
 import type { FilledSeries } from '../../inputs/meter-exports/register-gaps.ts';
-import {
-  type Channel,
-  type FileSeries,
-  type Period,
-  sliceSeries,
-} from '../../inputs/meter-exports/series.ts';
+import { type FileSeries, isDrawn } from '../../inputs/meter-exports/series.ts';
 import { findMismatch } from '../../inputs/meter-exports/sum-check.ts';
-import { DAY_MS, HOUR_MS } from '../../platform/util/time.ts';
+import { sumBy } from '../../platform/util/sums.ts';
 import { withKwh } from '../reports/format.ts';
 import { minuteText } from '../reports/statement/rows.ts';
+import { type DirectedFlow, describeContradiction, describeSolarDraw } from './direction-faults.ts';
+import { type Fault, formatEntry, NAMELESS_REMEDY, selectFiles } from './meter-entries.ts';
 
-interface BilledFlow extends FilledSeries {
-  /** Such as "import of meter 123". */
-  readonly name: string;
-  readonly channel: Channel;
-  readonly byFile: readonly FileSeries[];
-  readonly span: Period;
-}
+type BilledFlow = FilledSeries & DirectedFlow;
 
-const selectFiles = (files: readonly FileSeries[], period: Period): FileSeries[] =>
-  files.filter(({ series }) => sliceSeries(series, period));
+/** The placeholder has no quotes, because a number takes its place. */
+const formatFactor = (saved: BilledFlow['saved'], file: FileSeries): string =>
+  formatEntry(saved, file, { registerFactor: 0 }).replace(/0\}$/, 'FACTOR}');
 
-/** An entry of `fileChoices` for a file and its later downloads. Other members' folders may have files of the same name. */
-function formatChoice({ origin }: FileSeries, choice: object): string {
-  const { path } = origin!;
-  return JSON.stringify({ files: patternFor(`${basename(dirname(path))}/${basename(path)}`), ...choice });
-}
-
-function describeSums({ name, series, byFile, register, span }: BilledFlow, timeZone: string) {
+function describeSums(
+  { name, series, byFile, register, span, saved }: BilledFlow,
+  timeZone: string,
+): Fault | undefined {
   const found = register && findMismatch(series, register, span);
   if (found === undefined) return undefined;
 
   const [from, to] = [found.startMs, found.endMs].map((ms) => minuteText(ms, timeZone));
-  const file = selectFiles(byFile, found).at(-1) ?? byFile[0]!;
+  const files = selectFiles(byFile, found);
+  const file = selectFiles(files, span).at(-1) ?? files.at(-1) ?? byFile[0]!;
   const { path, layout } = file.origin!;
-  return `the ${name} adds up to ${withKwh(found.valuesWh)} from ${from} to ${to}, but its register counted ${withKwh(found.riseWh)}; download ${path} again. If the difference stays, add ${formatChoice(file, { layout })} to "fileChoices", with one more key: "unit" if the values have another, such as "kW"; "registerFactor" only if the meter has a current transformer; or "checkTotals": false only if the register is wrong, counts something else or was replaced`;
+  const format = (keys: object) => formatEntry(saved, file, keys);
+
+  const answers = [
+    `${format({ layout, unit: 'UNIT' })} if the values have another unit, such as kW`,
+    `${formatFactor(saved, file)} only if the meter has a current transformer`,
+    `${format({ layout, checkTotals: false })} only if the register is wrong or counts something else`,
+    `or ${format({ replacedOn: 'YYYY-MM-DD' })} only if the meter was replaced on that day`,
+  ];
+  return {
+    problem: `the ${name} adds up to ${withKwh(found.valuesWh)} from ${from} to ${to}, but its register counted ${withKwh(found.riseWh)}; download ${path} again`,
+    remedy: `if the difference stays, append one entry to "meterChoices": ${answers.join('; ')}`,
+  };
 }
 
-function describePower({ name, channel, series, byFile, span }: BilledFlow) {
+function describePower({ name, series, byFile, span, saved }: BilledFlow): Fault | undefined {
   const found = findPowerMismatch(series, byFile, span);
   if (found === undefined) return undefined;
 
   const { file, registerWh, powerWh } = found;
-  const choice = formatChoice(file, { [`${channel}Column`]: file.power!.columns });
-  return `the register for the ${name} counted ${withKwh(registerWh)}, but the power beside it adds up to ${withKwh(powerWh)}; if the power is right, add ${choice} to "fileChoices", with "registerFactor" if the meter has a current transformer. If the register is right, add ${formatChoice(file, { checkTotals: false })}`;
+  const { layout, channel } = file.origin!;
+  const format = (keys: object) => formatEntry(saved, file, keys);
+  const power = format({ layout, [`${channel}Column`]: file.power!.columns });
+  const factor = formatFactor(saved, file);
+  return {
+    problem: `the register for the ${name} counted ${withKwh(registerWh)}, but the power beside it adds up to ${withKwh(powerWh)}`,
+    remedy: `append one entry to "meterChoices": ${factor} if the meter has a current transformer; ${power} if only the power is right; or ${format({ layout, checkTotals: false })} if the register is right`,
+  };
 }
 
-function describeRemainder({ name, channel, byFile, span }: BilledFlow) {
+function describeRemainder({ name, channel, byFile, span, saved }: BilledFlow): Fault | undefined {
   const file = selectFiles(byFile, span).find(({ origin }) => origin?.isRemainder);
   if (file === undefined) return undefined;
 
-  const { path, columns } = file.origin!;
+  const { path, columns, layout } = file.origin!;
   const key = `${channel}Column`;
-  const problem = `"${columns}" in ${path} is only the ${name} that is left after sharing; replace the file by a download of the meter's whole`;
-  return channel === 'import' || channel === 'load'
-    ? `${problem} consumption. If other columns add up to the whole, name them all as "${key}" in "fileChoices"`
-    : `${problem} feed-in. If that column is all that the meter fed in, add ${formatChoice(file, { [key]: columns })} to "fileChoices"`;
+  const whole = isDrawn(channel) ? 'consumption' : 'feed-in';
+  return {
+    problem: `"${columns}" in ${path} is only the ${name} that is left after sharing; replace the file by a download of the meter's whole ${whole}`,
+    remedy: isDrawn(channel)
+      ? `if other columns add up to the whole, name them all as "${key}" in "fileChoices"`
+      : `if that column is all that the meter fed in, append ${formatEntry(saved, file, { layout, [key]: columns })} to "meterChoices"`,
+  };
 }
 
-/** A roof that is billed as consumption owes what it should earn. Only the user can tell it from a pool's pump. */
-function describeSolarDraw({ name, channel, series, byFile, span }: BilledFlow, timeZone: string) {
-  const file = selectFiles(byFile, span).find(({ origin }) => origin?.isChosen === false);
-  if (file === undefined || (channel !== 'import' && channel !== 'load')) return undefined;
+const formatFault = ({ problem, remedy }: Fault, { saved }: Pick<BilledFlow, 'saved'>): string =>
+  `${problem}; ${saved.isNameless ? NAMELESS_REMEDY : remedy}`;
 
-  const billed = sliceSeries(series, span)!;
-  const hasWholeDay = billed.endMs.at(-1)! - billed.startMs[0]! >= DAY_MS - HOUR_MS;
-  if (!hasWholeDay || !followsSun({ ...billed, values: billed.wh }, timeZone)) return undefined;
-
-  const choose = (own: Channel) => formatChoice(file, { [`${own}Column`]: file.origin!.columns });
-  return `the ${name} is zero at night and peaks around noon, like solar generation; if it is fed in, add ${choose('export')} to "fileChoices". If the member uses energy only by day, add ${choose(channel)}`;
+/** `isPaired`: a question covers the meter's two guessed directions. */
+export function describeFileFault(flow: BilledFlow, timeZone: string, isPaired = false): string | undefined {
+  const fault =
+    describeRemainder(flow) ??
+    describeSums(flow, timeZone) ??
+    describePower(flow) ??
+    describeSolarDraw(flow, timeZone) ??
+    (isPaired ? undefined : describeContradiction(flow));
+  return fault && formatFault(fault, flow);
 }
-
-export const describeFileFault = (flow: BilledFlow, timeZone: string): string | undefined =>
-  describeRemainder(flow) ??
-  describeSums(flow, timeZone) ??
-  describePower(flow) ??
-  describeSolarDraw(flow, timeZone);
 
 /**
  * Asks what a register without a direction counts. `flows` are those of one meter. A meter that `isKnown` from earlier
  * months is asked about only if the register agrees with neither direction.
  */
 export function askForRegisterDirection(
-  flows: readonly (Partial<Pick<BilledFlow, 'byFile' | 'register'>> & { span: Period })[],
+  flows: readonly (Partial<Pick<BilledFlow, 'byFile' | 'register' | 'saved'>> & Pick<BilledFlow, 'span'>)[],
   isKnown: boolean,
 ): string[] {
-  const open = flows.flatMap(({ byFile = [], register, span }) =>
-    selectFiles(byFile, span).flatMap((file) =>
-      file.register?.kind === 'undirected' ? { file, agrees: register !== undefined } : [],
-    ),
-  );
+  // A single reading shows nothing until another file continues it.
+  const open = flows
+    .filter(({ byFile = [] }) => sumBy(byFile, ({ register }) => register?.readings.length ?? 0) > 1)
+    .flatMap(({ byFile, register, span, saved }) =>
+      selectFiles(byFile!, span).flatMap((file) =>
+        file.register?.kind === 'undirected' ? { file, saved: saved!, agrees: register !== undefined } : [],
+      ),
+    );
   if (open.length === 0 || (isKnown && open.some(({ agrees }) => agrees))) return [];
 
-  const { file } = open[0]!;
-  return [
-    `${file.origin!.path} has a register without a direction beside import and export; if both are zero on days when the meter ran, download it again. Otherwise add ${formatChoice(file, { registerDirection: 'import' })} to "fileChoices", or the same with "export"; if the register counts something else, add ${formatChoice(file, { checkTotals: false })}`,
-  ];
+  const { file, saved } = open[0]!;
+  const { path, layout } = file.origin!;
+  const format = (keys: object) => formatEntry(saved, file, { layout, ...keys });
+  const fault = {
+    problem: `${path} has a register without a direction beside import and export; if both are zero on days when the meter ran, download it again`,
+    remedy: `otherwise append ${format({ registerDirection: 'import' })} to "meterChoices", or the same with "export"; if the register counts something else, append ${format({ checkTotals: false })}`,
+  };
+  return [formatFault(fault, { saved })];
 }

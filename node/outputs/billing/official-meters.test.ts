@@ -9,6 +9,12 @@ import { officialData } from './final/official-steps.ts';
 import { assignMeters } from './official-meters.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'wattmesh-official-'));
+const CHOICE = {
+  member: 'p-0001',
+  heldDuring: () => undefined,
+  connections: new Map(),
+  applyChoices: (meter, id) => ({ ...meter, saved: { id, choices: [] } }),
+};
 afterAll(() => rmSync(folder, { recursive: true }));
 
 /** Returns the import and export of two days in which the first column, a named register, stands still. */
@@ -21,11 +27,7 @@ function readBesideStill(headings: string, toKwh: (hour: number) => number, opti
   writeFileSync(file, [`End,${headings}`, ...rows].join('\n'));
 
   const { meters } = new ProfileReader({ isBilled: true, timeZone: 'UTC' }).meters({ file, ...options });
-  const { byMember } = assignMeters(meters, new Map(), {
-    member: 'p-0001',
-    heldDuring: () => undefined,
-    connections: new Map(),
-  });
+  const { byMember } = assignMeters(meters, new Map(), CHOICE);
   const official = byMember.get('p-0001');
   return [totalWh(official.import), totalWh(official.export)];
 }
@@ -62,13 +64,12 @@ function settle(headings, cells, booked, isReplacing = true) {
   const rows = cells.map((cell, hour) => `2026-06-01T0${hour + 1}:00Z,${cell}`);
   writeFileSync(file, [`Start,${headings}`, ...rows].join('\n'));
   const { meters } = new ProfileReader({ isBilled: true, timeZone: 'UTC' }).meters({ file });
-  const choice = { member: 'p-0001', heldDuring: () => undefined, connections: new Map() };
 
   const steps = Array.from({ length: 6 }, (_, step) => ({ step, readings: [{ member: 1 }] }));
   const period = { calendarStartMs: Date.UTC(2026, 5, 1), stepMs: 3_600_000 };
   return officialData(
     { period, fromStep: 0, untilStep: 6, recorded: { steps } },
-    { meters: assignMeters(meters, new Map(), choice).byMember, isReplacing },
+    { meters: assignMeters(meters, new Map(), CHOICE).byMember, isReplacing },
     { members: new Map([[1, booked]]), prices: [] },
   ).members.get(1);
 }
@@ -109,7 +110,7 @@ it('judges a file only for the days on which the member is billed for its meter'
   const { meters } = new ProfileReader({ isBilled: true, timeZone: 'UTC' }).meters({ file });
 
   function listFaults(firstDay, held = undefined) {
-    const choice = { member: 'p-0001', heldDuring: () => held, connections: new Map() };
+    const choice = { ...CHOICE, heldDuring: () => held };
     const { byMember, sources } = assignMeters(meters, new Map(), choice);
     const period = { calendarStartMs: startMs, stepMs, timeZone: 'UTC' };
     const own = Array.from({ length: 6 }, (_, day) => (day < firstDay ? undefined : {}));

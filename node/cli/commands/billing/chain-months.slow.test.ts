@@ -341,6 +341,74 @@ describe('official files that cannot be right', () => {
     await book(...file(), '--supersede', '--import-column=Import (kWh)');
   });
 
+  it('take an entry for one meter of a file, at each signer who names it', async () => {
+    const rows = Array.from({ length: 72 }, (_, hour) => {
+      const end = new Date(Date.UTC(2028, 0, 9, 24 + hour)).toISOString();
+      return `p-0000,${end},${Math.max(0, 4.5 - Math.abs((hour % 24) - 11)) / 5}\np-0001,${end},${use(hour) / 1000}`;
+    });
+    writeFileSync(at('january.csv'), ['Meter,End,Import (kWh)', ...rows].join('\n'));
+    const given = [at('january.csv'), '--supersede'];
+    const { err } = await billing(0, 'reconcile', ...given, '--book');
+    const entry = JSON.parse(/if it is fed in, append (\{.*?\}) to "meterChoices"/.exec(err)[1]);
+    const save = (home) => {
+      const path = at(`home${home}/community.json`);
+      writeFileSync(
+        path,
+        JSON.stringify({ ...JSON.parse(readFileSync(path, 'utf8')), meterChoices: [entry] }),
+      );
+    };
+
+    save(0);
+    expect((await json('reconcile', ...given)).members).toMatchObject([
+      { import: null, export: { officialWh: 3 * 4100 } },
+      { import: { officialWh: 3 * 3000 }, export: null },
+    ]);
+    await propose(...given);
+    expect((await billing(1, 'cosign', at('next.tx'), ...given)).code).not.toBe(0);
+
+    save(1);
+    await succeed(1, 'cosign', at('next.tx'), ...given);
+  });
+
+  it('leave the booked values of an empty direction in a recalculation, with a warning', async () => {
+    const write = (feed) =>
+      writeJanuary('Import (kWh),Export (kWh)', (hour) => `${use(hour) / 1000},${feed(hour)}`);
+    const recalculate = () => succeed(0, 'reconcile', ...file(), '--supersede', '--recalculate');
+    write((hour) => (hour % 24 === 12 ? 2.5 : 0));
+    await book(...file(), '--supersede');
+    expect((await recalculate()).err).not.toContain('stay');
+
+    write(() => '');
+    expect((await recalculate()).err).toMatch(/no export of p-0001, so the 7\.500 kWh .* stay/);
+
+    write(() => 0);
+    expect(await recalculate()).toMatchObject({
+      out: expect.stringContaining('To approve'),
+      err: expect.not.stringContaining('stay'),
+    });
+  });
+
+  it('are not settled without the other books that their month was closed into', async () => {
+    const books = ['--books', at('books')];
+    const reconcile = (...more) => billing(0, 'reconcile', '--month=2028-01', '--book', ...more);
+    await close('2027-11', ...books);
+    await close('2027-12', ...books);
+    writeJanuary('Import (kWh)', (hour) => use(hour) / 1000);
+    await succeed(0, 'reconcile', ...file(), '--book', ...books);
+    await close('2028-01', ...books);
+
+    const stop = { code: 7, err: expect.stringContaining(`add --books ${at('books')}`) };
+    expect(await reconcile()).toMatchObject(stop);
+    expect(await reconcile('--recalculate')).toMatchObject(stop);
+
+    // Earlier releases left no note of the books.
+    rmSync(at('home0/billing/final/2028-01/books.json'));
+    expect(await reconcile()).toMatchObject(stop);
+
+    expect(readdirSync(at('home0/billing/final/2028-01'))).not.toContain('0001.json');
+    expect((await reconcile(...books)).out).toContain('calculation 7');
+  });
+
   it('keep a gap in which a register of whole kWh shows nothing, as earlier releases do', async () => {
     const flow = (hour: number) => (hour % 24 >= 10 && hour % 24 < 15 ? 0 : 2 * use(hour));
     let wh = 5_000_000;
@@ -403,7 +471,7 @@ describe('months of release baa75c9b', () => {
     expect(january.bills[1]).toMatchObject({ number: '2028-00006', total: 24.8, amountDue: 52.1 });
     // The grant of 0.50 has paid 0.70.
     expect((await json('reconcile', '--month=2028-01')).months).toMatchObject([
-      { calculation: 6, fundCarriedNanoEur: '-200000000' },
+      { calculation: 7, fundCarriedNanoEur: '-200000000' },
     ]);
   });
 

@@ -5,11 +5,12 @@ import { choose, JUNE, kwh, listReadings, startJune, use, writeRows } from './te
 const DAYS = [0, 72];
 const sun = (hour) => Math.round(3000 * Math.max(0, Math.sin((((hour % 24) - 6) / 12) * Math.PI)));
 const read = (file, options = {}) => startJune(file, { left: '2026-06-02' }, choose(options)).read();
+const readWith = (file, entry) => startJune(file, { left: '2026-06-02' }, { meterChoices: [entry] }).read();
 
 it('stops at an import that follows the sun, until its column is chosen', () => {
   const file = writeRows('Import (kWh)', (hour) => kwh(sun(hour)), DAYS);
 
-  expect(read(file).stop).toMatch(/"exportColumn":"Import \(kWh\)".*"importColumn":"Import \(kWh\)"/);
+  expect(read(file).stop).toMatch(/"direction":"export".*"direction":"import"/);
   expect(read(file, { direction: 'import' }).stop).toContain('like solar generation');
   expect(read(file, { importColumn: 'Import (kWh)' })).toMatchObject({ stop: '', warnings: [] });
   expect(read(file, { exportColumn: 'Import (kWh)' })).toMatchObject({ stop: '', wh: 0 });
@@ -48,7 +49,7 @@ it('stops at a remainder as the only export, until its column is chosen', () => 
 
   const entry = JSON.parse(/\{.*\}/.exec(read(file).stop)[0]);
   expect(entry.exportColumn).toBe('Resteinspeisung (kWh)');
-  expect(read(file, entry)).toMatchObject({ stop: '', warnings: [] });
+  expect(readWith(file, entry)).toMatchObject({ stop: '', warnings: [] });
 });
 
 it("multiplies only the register of the transformer's meter in a file of several", () => {
@@ -112,6 +113,9 @@ it('stops at values in another unit than their heading says, until the printed e
   const toCells = (hour) => [readings[hour], 2 * use(hour)].map(kwh);
   const file = writeRows('Import meter reading (kWh),Import (Wh)', toCells, DAYS);
 
-  const entry = JSON.parse(/\{.*\}/.exec(read(file).stop)[0]);
-  expect(read(file, { ...entry, unit: 'kWh' })).toMatchObject({ stop: '', wh: readings[48] - readings[0] });
+  const entry = JSON.parse(/\{.*?\}/.exec(read(file).stop)[0]);
+  expect(readWith(file, { ...entry, unit: 'kWh' })).toMatchObject({
+    stop: '',
+    wh: readings[48] - readings[0],
+  });
 });

@@ -28,14 +28,6 @@ export function withMonthOptions<T>(y: Argv<T>) {
       group: 'Meter files:',
       describe: 'Save how files of an unknown layout are read, without asking',
     })
-    .option('export-meters', {
-      type: 'string',
-      array: true,
-      implies: 'community',
-      group: 'Meter files:',
-      describe:
-        'Of the meters whose files state no direction, those that feed in, or none; the answer is saved',
-    })
     .option('readings', {
       type: 'string',
       describe: "Folder of meter downloads, matched by the members' meter ids",

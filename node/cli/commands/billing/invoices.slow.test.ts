@@ -271,6 +271,7 @@ it('bills an unedited draft of community init at the pool price', async () => {
     join(import.meta.dirname, '../../../../docs/examples/meters'),
     '--time-zone',
     'Europe/Rome',
+    '--export-meters=none',
     '--out',
     community,
   );
@@ -283,7 +284,6 @@ it('bills an unedited draft of community init at the pool price', async () => {
     '2025-04',
     '--from',
     '2025-04-28',
-    '--export-meters=none',
   );
   expect(code, err).toBe(0);
   expect(err).not.toContain('billing.model');

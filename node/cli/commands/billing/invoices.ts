@@ -161,11 +161,12 @@ async function prepare(
   isClosing: boolean,
 ) {
   const first = prepareIssue(given, totals);
-  const verdict = checkIssue(given, first.issue, meterTotals);
+  const isAttended = !args.yes && canAsk(args.json);
+  const verdict = checkIssue(given, first.issue, meterTotals, { isAttended });
   if (isClosing) requireNoStops(verdict);
   printWarnings(verdict.warnings);
 
-  const isAsked = isClosing && !args.yes && canAsk(args.json);
+  const isAsked = isClosing && isAttended;
   const unflagged = isAsked ? 'ask' : 'keep';
   const choice = await chooseReplacement(given, first.issue, args.replaceOrders ? 'replace' : unflagged);
   const { withdrawn } = choice;

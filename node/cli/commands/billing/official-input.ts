@@ -5,22 +5,27 @@ import { LATEST_CALCULATION } from '../../../chain/accounting/calculations.ts';
 import type { Direction } from '../../../chain/accounting/official-readings.ts';
 import { findMeterDates } from '../../../inputs/community/file/billing-schema.ts';
 import { readCommunityFile } from '../../../inputs/community/file/read.ts';
+import { selectMeterChoices } from '../../../inputs/community/file/saved-meters.ts';
 import type { CommunityFile } from '../../../inputs/community/file/schema.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
 import { readPriceFile } from '../../../inputs/feeds/wholesale/load.ts';
 import { priceSeries } from '../../../inputs/feeds/wholesale/series.ts';
+import { bindToFiles, listFileFlows } from '../../../inputs/meter-exports/meter-choices.ts';
 import { findingText } from '../../../inputs/meter-exports/plausibility.ts';
-import { ProfileReader } from '../../../inputs/meter-exports/reader.ts';
+import { type Meter, ProfileReader } from '../../../inputs/meter-exports/reader.ts';
 import { ReadingLog } from '../../../inputs/meter-exports/reading-log.ts';
 import { periodOf } from '../../../inputs/meter-exports/series.ts';
+import { listMarkedFolders, locateBookmark } from '../../../outputs/billing/books/bookmark.ts';
 import type { Settlement } from '../../../outputs/billing/final/booking.ts';
 import { History } from '../../../outputs/billing/final/history.ts';
 import {
   checkMeters,
   describeVoided,
   listGuessedAmounts,
+  listKeptDirections,
   listMonths,
 } from '../../../outputs/billing/final/official-files.ts';
+import { requireRecords } from '../../../outputs/billing/final/other-books.ts';
 import {
   type MonthSettlement,
   type SettleOptions,
@@ -30,6 +35,7 @@ import { clipToDays } from '../../../outputs/billing/from-files/members.ts';
 import type { Register } from '../../../outputs/billing/lists.ts';
 import {
   assignMeters,
+  type ChosenMeter,
   type Official,
   type OfficialSources,
 } from '../../../outputs/billing/official-meters.ts';
@@ -120,7 +126,29 @@ function readMeters(
     optionName: profileFlag,
     knownIds: [...register.values()].flatMap(({ meters }) => meters),
   });
-  const read = reader.meters({ file: args.files, timeZone: args.timeZone, ...profileReadOptions(args) });
+  const options = { timeZone: args.timeZone, ...profileReadOptions(args) };
+  const read = reader.meters({ file: args.files, ...options });
+  let readNotices = read.notices;
+
+  // A meter without an id goes by its member's id, which is the same for every signer, or as in billing from files.
+  const applyChoices = (meter: Meter, owner: string, isListed: boolean): ChosenMeter => {
+    const entry = findEntry(file, register, owner);
+    const keys = [entry?.meter ?? entry?.name ?? []].flat();
+    const ids = isListed ? [meter.id] : [owner, ...(keys.length === 1 ? keys : [])];
+    const saved = { id: ids[0]!, choices: selectMeterChoices(file ?? {}, ...ids) };
+
+    const flows = listFileFlows([meter]);
+    const choices = bindToFiles(saved.choices, flows);
+    if (choices.length === 0) return { ...meter, saved };
+
+    const paths = [...new Set(flows.map(({ path }) => path))];
+    const selected = read.meters.length > 1 && meter.id !== '' ? meter.id : undefined;
+    const again = reader.meters({ file: paths, ...options, meter: selected, choices });
+    readNotices = read.meters.length > 1 ? [...new Set([...readNotices, ...again.notices])] : again.notices;
+
+    const { channels, allocation } = again.meters[0]!;
+    return { ...meter, channels, allocation, saved };
+  };
 
   const heldDuring = (id: string, meter: string) => {
     const entry = findEntry(file, register, id);
@@ -132,6 +160,7 @@ function readMeters(
     member: args.member,
     direction: args.direction,
     heldDuring,
+    applyChoices,
     connections,
     billed: { startMs: stepStartMs(period, fromStep), endMs: stepStartMs(period, period.untilStep) },
   });
@@ -139,7 +168,7 @@ function readMeters(
     meters: byMember,
     sources,
     voided: read.voided,
-    notices: [...read.notices, ...notices],
+    notices: [...readNotices, ...notices],
     guesses: log.listGuesses(),
   };
 }
@@ -157,6 +186,7 @@ function checkMonth(
   { register, file, connections }: Membership,
   reading: MeterReading & ReturnType<typeof readPrices>,
   settlement: MonthSettlement,
+  isRecalculated: boolean,
 ): { text: string; isError: boolean }[] {
   const { settled } = settlement;
   const isStated = (id: string) => findEntry(file, register, id)?.connectionKw !== undefined;
@@ -167,7 +197,12 @@ function checkMonth(
   }));
   const guessed = listGuessedAmounts(reading, settled, { onChain: connections, isStated });
   const errors = [...guessed, ...describeVoided(reading.voided, settlement)];
-  const findings = [...errors.map((text) => ({ text, isError: true })), ...implausible];
+  const kept = isRecalculated ? listKeptDirections(reading.meters, settled) : [];
+  const findings = [
+    ...errors.map((text) => ({ text, isError: true })),
+    ...implausible,
+    ...kept.map((text) => ({ text, isError: false })),
+  ];
   if (settled.basis.calculation === LATEST_CALCULATION) return findings;
 
   const hint = `. An earlier release settled ${settled.month.period.month}; to leave it as it is, name another month with --month`;
@@ -213,12 +248,16 @@ export async function readOfficialFiles(
   const files = { meters, priceOver: prices?.meanOver };
   const history = new History(openChain(node), billingDir);
 
+  const ownDir = billingDirOf(undefined, node);
+  const knownBooks = args.community === undefined ? [] : listMarkedFolders(locateBookmark(args.community));
+  for (const period of args.recalculate && args.supersede ? [] : periods)
+    await requireRecords(history.chain, period, { billingDir, ownDir, knownBooks });
+
   return async (options) => {
-    const { months, overlap } = await settlePeriods(history, periods, files, {
-      ...options,
-      ownDir: billingDirOf(undefined, node),
-    });
-    const findings = months.slice(0, periods.length).flatMap((own) => checkMonth(membership, reading, own));
+    const { months, overlap } = await settlePeriods(history, periods, files, { ...options, ownDir });
+    const findings = months
+      .slice(0, periods.length)
+      .flatMap((own) => checkMonth(membership, reading, own, args.recalculate));
     const errors = findings.filter(({ isError }) => isError).map(({ text }) => text);
 
     return {

@@ -28,30 +28,39 @@ function start(...args) {
 }
 
 describe('a meter without a direction', () => {
-  it('stops the first close, until a list says whether it feeds in', async () => {
-    const { run, write } = start(writeValues(UNDIRECTED));
-    expect(await run('close --yes --confirm-layout')).toMatchObject({
-      code: 5,
-      err: expect.stringMatching(/flat \("Flat"\): 287\.720 kWh.*--export-meters/s),
-    });
-    expect((await run('close --export-meters flta')).err).toContain('choose among "flat"');
+  it('stops the first close, until an entry gives it', async () => {
+    const { run, write, change } = start(writeValues(UNDIRECTED));
+    const { code, err } = await run('close --yes --confirm-layout');
+    expect([code, err]).toEqual([5, expect.stringMatching(/flat \("Flat"\): 287\.720 kWh.*"meterChoices"/s)]);
 
-    expect((await run('close --export-meters flat')).bills).toMatchObject([
-      { exportKwh: 287.72, total: -14.39 },
-    ]);
+    const entry = JSON.parse(err.match(/\{ "meter".*\}/)[0]);
+    change({ meterChoices: [entry] });
+    expect((await run('close')).err).toMatch(/error: .*meterChoices\[0\]\.direction/);
+
+    change({ meterChoices: [{ ...entry, direction: 'export' }] });
+    expect((await run('close')).bills).toMatchObject([{ exportKwh: 287.72, total: -14.39 }]);
 
     write('d/flat-2026-07.csv', writeValues(UNDIRECTED, use, [JUNE, BOTH]));
     expect((await run('preview', '2026-07')).bills).toMatchObject([{ importKwh: 0, exportKwh: 297.68 }]);
   });
 
   it('can be confirmed or corrected after an invoice', async () => {
-    const { run, bookGuess } = start(writeValues(UNDIRECTED));
+    const { run, change, bookGuess } = start(writeValues(UNDIRECTED));
     await bookGuess();
-    expect((await run('preview --export-meters none')).err).not.toContain('billed as before');
+    expect((await run('preview')).err).toContain('billed as before');
+    change({ meterChoices: [{ meter: 'flat', direction: 'import' }] });
+    expect((await run('preview')).err).not.toContain('billed as before');
 
     // The invoice of 86.32 becomes a credit of 14.39.
-    const { bills } = await run('close --revise --export-meters flat --update Flat');
-    expect(bills).toMatchObject([{ total: -100.71 }]);
+    change({ meterChoices: [{ meter: 'flat', direction: 'export' }] });
+    expect((await run('close --revise --update Flat')).bills).toMatchObject([{ total: -100.71 }]);
+  });
+
+  it.each(['preview', 'close'])('is not answered by an option of %s', async (verb) => {
+    expect(await start(writeValues(UNDIRECTED)).run(`${verb} --export-meters none`)).toMatchObject({
+      code: 2,
+      err: expect.stringMatching(/unknown argument: export-meters.*"meterChoices"/s),
+    });
   });
 });
 
@@ -70,11 +79,14 @@ describe('a layout without a unit', () => {
     });
 
     const { err } = await run('close --yes --confirm-layout');
-    expect(err).toMatch(/--export-meters.*"unit": "UNIT" }\n +flat \("Flat"\): 287\.720 kWh/s);
+    expect(err).toMatch(/"DIRECTION".*"unit": "UNIT" }\n +flat \("Flat"\): 287\.720 kWh/s);
 
     const entry = JSON.parse(err.match(/\{ "layout".*\}/)[0]);
-    change({ fileChoices: [{ ...entry, unit: 'Wh' }] });
-    expect(await run('preview --export-meters none')).toMatchObject({
+    change({
+      fileChoices: [{ ...entry, unit: 'Wh' }],
+      meterChoices: [{ meter: 'mill', direction: 'import' }],
+    });
+    expect(await run('preview')).toMatchObject({
       errors: [],
       bills: [{ importKwh: 0.288 }, {}],
     });

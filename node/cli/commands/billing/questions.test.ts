@@ -3,7 +3,6 @@ import { expect, it } from 'vitest';
 import { appendEntry } from '../../../outputs/billing/books/journal.ts';
 import { checkModel } from '../../../outputs/billing/checks/terms.ts';
 import { monthFromFiles } from '../../../outputs/billing/from-files/month.ts';
-import { answerDirections, warnOfSavedExports } from '../../../outputs/billing/from-files/questions.ts';
 import { prepareIssue } from '../../../outputs/billing/invoices/issue.ts';
 import { BOTH, JUNE, kwh, startJune, use, writeImport, writeRows } from './testing/flat.ts';
 
@@ -16,6 +15,9 @@ const listMembers = (...meters) => ({
 });
 const [UNDIRECTED, JULY] = ['Messwert in kWh', '2026-07'];
 
+const answer = (direction) => ({ meterChoices: [{ meter: 'flat', direction }] });
+const askFor = (meter) => `{ "meter": "${meter}", "direction": "DIRECTION" }`;
+
 function start(...args) {
   const lane = startJune(...args);
 
@@ -27,29 +29,27 @@ function start(...args) {
     const energy = totals.members.map(({ importWh, exportWh }) => [importWh, exportWh]);
     return { asked: stop?.remedy.match(/(?<=^ +)\S.*/gm) ?? [], meters, energy, warnings };
   }
-  const answer = (...exporting) => ({
-    meterDirections: [answerDirections(read().meters, exporting)].filter(Boolean),
-  });
 
   /** Books June on the reader's guesses, as earlier releases did. */
   const bookGuess = () => appendEntry(lane.open().books, prepareIssue(lane.open(), lane.read().totals).issue);
-  return { ...lane, read, answer, bookGuess };
+  return { ...lane, read, bookGuess };
 }
 
 it('asks for a direction, and reads the meter as the answer says', () => {
-  const { read, answer } = start(writeValues(UNDIRECTED));
-  expect(read().asked).toEqual(['flat ("Flat"): 287.720 kWh that look like import']);
+  const { read } = start(writeValues(UNDIRECTED));
+  expect(read().asked).toEqual([askFor('flat'), 'flat ("Flat"): 287.720 kWh that look like import']);
 
-  expect(read(answer('none'))).toMatchObject({ asked: [], energy: [[287_720, 0]] });
-  expect(read(answer('flat'))).toMatchObject({ asked: [], energy: [[0, 287_720]] });
+  expect(read(answer('import'))).toMatchObject({ asked: [], energy: [[287_720, 0]] });
+  expect(read(answer('export'))).toMatchObject({ asked: [], energy: [[0, 287_720]] });
 });
 
 it('asks about a meter that joins after an answer, even if it follows the sun', () => {
-  const { read, answer, write } = start(writeValues(UNDIRECTED));
-  const answered = answer('none');
+  const { read, write } = start(writeValues(UNDIRECTED));
+  const answered = answer('import');
 
   write('d/roof.csv', writeValues(UNDIRECTED, sun));
   expect(read({ ...answered, ...listMembers('flat', 'roof') }).asked).toEqual([
+    askFor('roof'),
     'roof: 270.000 kWh that look like export',
   ]);
 });
@@ -65,10 +65,10 @@ it('does not ask after an invoice, while the meter is the same and the guess agr
   });
 
   write('d/mill.csv', writeValues(UNDIRECTED, use, [JUNE, BOTH]));
-  expect(read({ members: [{ name: 'Flat', meter: 'mill' }] }, JULY).asked).toHaveLength(1);
+  expect(read({ members: [{ name: 'Flat', meter: 'mill' }] }, JULY).asked).toContain(askFor('mill'));
 
   write('d/flat-2026-07.csv', writeValues(UNDIRECTED, sun, [JUNE, BOTH]));
-  expect(read({}, JULY).asked).toHaveLength(1);
+  expect(read({}, JULY).asked).toContain(askFor('flat'));
 });
 
 it('asks only about the billed days, and about no file whose name gives the direction', () => {
@@ -85,32 +85,52 @@ it('asks only about the billed days, and about no file whose name gives the dire
   });
 });
 
-it('keeps both directions of a meter, once it is listed', () => {
+it('takes no single direction for an answer about two, except the "export" of meterDirections', () => {
   const cells = (hour) => `${sun(hour) ? '0.000' : kwh(500 + (hour % 2) * 100)},${kwh(sun(hour))}`;
-  const { read, answer } = start(writeRows('Wert 1 (kWh),Wert 2 (kWh)', cells));
+  const { read } = start(writeRows('Wert 1 (kWh),Wert 2 (kWh)', cells));
+  const drawn = 30 * 14 * 550;
+  const fed = 270_000;
+  const entry = JSON.parse(read().asked[0]);
 
-  expect(read({ meterDirections: [{ import: ['flat'] }] }).asked).toHaveLength(1);
-  expect(read(answer('flat'))).toMatchObject({ asked: [], energy: [[30 * 14 * 550, 270_000]] });
+  for (const keys of [answer('import'), answer('export'), { meterDirections: [{ import: ['flat'] }] }])
+    expect(read(keys).asked).toHaveLength(2);
+  for (const keys of [
+    { meterChoices: [{ ...entry, direction: 'both' }] },
+    { meterDirections: [{ export: ['flat'] }] },
+  ])
+    expect(read(keys)).toMatchObject({ asked: [], energy: [[drawn, fed]] });
+  expect(read({ meterChoices: [{ ...entry, direction: 'swapped' }] })).toMatchObject({
+    asked: [],
+    energy: [[fed, drawn]],
+  });
 });
 
-it("asks for a layout's unit until an entry gives it, but not after an invoice", async () => {
-  const { read, write, bookGuess } = start(writeValues('Bezug'));
-  expect(read().asked[0]).toBe('{ "layout": "Start | Bezug", "unit": "UNIT" }');
-  expect(read({ fileChoices: [{ layout: 'Start | Bezug', unit: 'kWh' }] }).asked).toEqual([]);
-
+it("asks for a layout's unit until an entry gives it, also after an invoice", async () => {
+  const { read, write, bookGuess } = start(writeImport(use));
   await bookGuess();
   write('d/flat-2026-07.csv', writeValues('Bezug', use, [JUNE, BOTH]));
-  expect(read({}, JULY).asked).toEqual([]);
+
+  expect(read({}, JULY).asked[0]).toBe('{ "layout": "Start | Bezug", "unit": "UNIT" }');
+  expect(read({ fileChoices: [{ layout: 'Start | Bezug', unit: 'kWh' }] }, JULY).asked).toEqual([]);
+  expect(
+    read({ meterChoices: [{ meter: 'flat', layout: 'Start | Bezug', unit: 'Wh' }] }, JULY),
+  ).toMatchObject({
+    asked: [],
+    energy: [[298, 0]],
+    warnings: [],
+  });
 });
 
-it('asks for no unit because the download of another direction is missing', async () => {
-  const { read, write, bookGuess } = start(
-    writeRows('Bezug,Einspeisung', (hour) => `${kwh(use(hour))},${kwh(sun(hour))}`),
-  );
+it('asks a revision for a unit only if it finds other energy than was billed', async () => {
+  const { read, write, bookGuess } = start(writeValues('Bezug'));
   await bookGuess();
+  expect(read().asked).toEqual([]);
 
-  write('d/flat-2026-06.csv', writeValues('Bezug', use, [JUNE, BOTH]));
-  expect(read({}, JULY).asked).toEqual([]);
+  write(
+    'd/flat-2026-06.csv',
+    writeValues('Bezug', (hour) => 4 * use(hour)),
+  );
+  expect(read().asked).toHaveLength(2);
 });
 
 it('stops without billing.model only while the books are empty', async () => {
@@ -119,13 +139,4 @@ it('stops without billing.model only while the books are empty', async () => {
 
   await bookGuess();
   expect(checkModel(open())).toMatchObject([{ level: 'warning' }]);
-});
-
-it('keeps a saved plant that a later list omits, and says how to reverse it', () => {
-  const { read, answer } = start(writeValues(UNDIRECTED));
-  const { meters } = read(answer('flat'));
-
-  expect(answerDirections(meters, ['none'])).toBeUndefined();
-  expect(warnOfSavedExports(meters, ['none'])).toEqual([expect.stringMatching(/"flat".*meterDirections/)]);
-  expect(warnOfSavedExports(meters, ['flat'])).toEqual([]);
 });

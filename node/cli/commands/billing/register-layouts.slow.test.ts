@@ -104,7 +104,7 @@ it("stops at a second meter's register, until it is said to count something else
   const toCells = (hour) => [kwh(use(hour)), Math.floor(garage[findDay(hour)] / 1000)];
   const file = writeRows('Import (kWh),Meter reading garage (kWh)', toCells);
 
-  expect(startJune(file).read().stop).toContain('only if the register is wrong, counts something else');
+  expect(startJune(file).read().stop).toContain('only if the register is wrong or counts something else');
   expect(startJune(file, {}, choose({ checkTotals: false })).read()).toMatchObject(closesWith(TRUE_WH));
 });
 
@@ -117,7 +117,9 @@ it.each([
   const file = writeRows('Import meter reading (kWh),Import (kW)', toCells, [0, JUNE + 1]);
   const read = (chosen) => startJune(file, {}, choose(chosen)).read();
 
-  expect(read({}).stop).toContain('{"files":"d/flat-*.csv","importColumn":"Import (kW)"}');
+  const entry = JSON.parse(/; (\{[^{]*\}) if only the power is right/.exec(read({}).stop)[1]);
+  const meterChoices = [{ ...entry, ...options }];
+  expect(startJune(file, {}, { meterChoices }).read()).toMatchObject(closesWith(TRUE_WH));
   expect(read({ importColumn: 'Import (kW)', ...options })).toMatchObject(closesWith(TRUE_WH));
   expect(read({ checkTotals: false }).stop).toBe('');
 });

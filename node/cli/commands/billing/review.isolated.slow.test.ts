@@ -19,6 +19,7 @@ const set =
     });
 const exchangeMeters = set({ 1: { meter: 'shop' }, 2: { meter: 'flat' } });
 const useShopIban = set({ 0: { iban: 'AT479999900000000003' } });
+const debitShop = set({ 1: { iban: 'AT479999900000000003' } });
 const addCharge = (text: string, amount: number) =>
   set({ 2: { charges: [{ month: '2026-12', text, amount }] } });
 
@@ -28,7 +29,12 @@ function zeroShop({ at, write }) {
 }
 
 it.each([
-  ["another member's IBAN", useShopIban, ['Roof'], /"Roof": its IBAN changes.*has the IBAN of "Shop"/],
+  [
+    "a debit from another member's IBAN",
+    debitShop,
+    ['Flat'],
+    /"Flat": its IBAN changes.*has the IBAN of "Shop"/,
+  ],
   ['exchanged meters', exchangeMeters, ['Flat', 'Shop'], /"Flat": takes meter shop from "Shop"/],
   [
     "another member's download",
@@ -60,6 +66,27 @@ it.each([
   const { code, err, review } = await close(lane, '2026-12');
   expect([code, err]).toEqual([0, expect.stringMatching(text)]);
   expect(review.lines.map(({ name }) => name)).toEqual(names);
+});
+
+function exchangeIbans({ edit }) {
+  edit(({ members: [roof, , shop] }) => {
+    [roof.iban, shop.iban] = [shop.iban, roof.iban];
+  });
+}
+
+it.each([
+  ['shares', useShopIban],
+  ['has exchanged', exchangeIbans],
+])('stops a script at a payout to a member who %s an IBAN, until the holder is named', async (_, slip) => {
+  const lane = await startLane('paid');
+  slip(lane);
+  expect(await close(lane, '2026-12')).toMatchObject({
+    code: 7,
+    err: expect.stringMatching(/error: "Roof" is due a payout, but has the iban of "Shop".*accountHolder/s),
+  });
+
+  set({ 0: { accountHolder: 'Shop' } })(lane);
+  expect((await close(lane, '2026-12')).code).toBe(0);
 });
 
 it('names a shared IBAN in the first preview, unless one person pays for both', async () => {
@@ -128,7 +155,7 @@ it('asks nothing with --yes, and saves no layout', async () => {
   const lane = await startLane('paid');
   vi.spyOn(ask, 'canAsk').mockReturnValue(true);
   const question = vi.spyOn(ask, 'askYesNo').mockResolvedValue(false);
-  useShopIban(lane);
+  debitShop(lane);
   lane.write(
     'downloads/flat.csv',
     readFileSync(lane.at('downloads/flat.csv'), 'utf8').replace('import_kw', 'Bezug (kW)'),

@@ -72,7 +72,7 @@ it.each([false, true])(
   (isStale) => {
     const { file } = writeMeter({ ...METER, factor: 100, digitWh: 1000 }, { from: 100, hours: 504, isStale });
     expect(startJune(file).read('similar-days').stop).toContain(
-      '"registerFactor" only if the meter has a current',
+      '"registerFactor":FACTOR} only if the meter has a current',
     );
   },
 );

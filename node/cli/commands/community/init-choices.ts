@@ -43,8 +43,11 @@ export function parseChoices(texts: readonly string[]): FileChoice[] {
 }
 
 /** The choices and directions in a community file that is about to be replaced. */
-export function savedChoices(path: string): Pick<CommunityFile, 'fileChoices' | 'meterDirections'> {
-  if (!existsSync(path) || !/fileChoices|meterDirections/.test(readFileSync(path, 'utf8'))) return {};
+export function savedChoices(
+  path: string,
+): Pick<CommunityFile, 'fileChoices' | 'meterChoices' | 'meterDirections'> {
+  if (!existsSync(path) || !/fileChoices|meterChoices|meterDirections/.test(readFileSync(path, 'utf8')))
+    return {};
   try {
     return readCommunityFile(path).file;
   } catch (error) {

@@ -1,7 +1,7 @@
 /** The text of a new community file. */
 import type { BillingSection } from '../../../inputs/community/file/billing-schema.ts';
-import type { MeterDirections } from '../../../inputs/community/file/meter-directions.ts';
 import { PLACEHOLDER_COMMENT } from '../../../inputs/community/file/placeholder.ts';
+import type { MeterAnswers } from '../../../inputs/community/file/saved-meters.ts';
 import type { FileChoice } from '../../../inputs/meter-exports/choices.ts';
 import type { FoundMeter, LeftOutFile } from '../../../inputs/meter-exports/folder.ts';
 import { gapsOf, periodOf, periodText, totalWh } from '../../../inputs/meter-exports/series.ts';
@@ -22,7 +22,7 @@ interface Draft extends Terms {
   readonly choices: readonly FileChoice[];
   readonly leftOut: readonly LeftOutFile[];
   readonly billing: BillingSection;
-  readonly directions: readonly MeterDirections[];
+  readonly answers: MeterAnswers;
   /** The spreadsheet that replaces the list of members. */
   readonly sheet: string | undefined;
   /** If set, members find their downloads in this folder, and name no files. */
@@ -70,18 +70,16 @@ function memberText({ name, ids, layout, flows }: DraftMember, { pathOf, reading
   return `    {\n${lines.map((line) => `      ${line}\n`).join('')}    },`;
 }
 
-function filesText({ choices, directions, leftOut, readings }: Draft): string {
+const listText = (key: string, entries: readonly object[] = []): string[] =>
+  entries.length === 0 ? [] : [`${key}: [`, ...entries.map((entry) => `  ${objectText(entry)},`), '],'];
+
+function filesText({ choices, answers, leftOut, readings }: Draft): string {
   const lines = [
     ...leftOut.map(({ message }) => `// LEFT OUT: ${oneLine(message)}`),
-    ...(choices.length === 0
-      ? []
-      : [
-          '// How to read these files, and later downloads whose names match.',
-          'fileChoices: [',
-          ...choices.map((choice) => `  ${objectText(choice)},`),
-          '],',
-        ]),
-    ...(directions.length === 0 ? [] : [`meterDirections: [${directions.map(objectText).join(', ')}],`]),
+    ...(choices.length === 0 ? [] : ['// How to read these files, and later downloads whose names match.']),
+    ...listText('fileChoices', choices),
+    ...listText('meterDirections', answers.meterDirections),
+    ...listText('meterChoices', answers.meterChoices),
     ...(readings === undefined ? [] : [`readings: ${literal(readings)},`]),
   ];
   return lines.map((line) => `  ${line}\n`).join('');

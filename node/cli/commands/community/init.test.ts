@@ -200,12 +200,26 @@ describe('wattmesh community init', () => {
     expect(files.map(({ columns }) => columns[0].channels)).toEqual([['import'], ['export']]);
   });
 
+  it('changes no saved direction with a later list', () => {
+    init({ 'flat.csv': day(15, 0.5), 'mill.csv': day(15, 2.5) }, { exportMeters: ['mill'] });
+
+    expect(init({ 'shop.csv': day(15, 1.5) }, { force: true, exportMeters: ['none'] })).toMatchObject([
+      { import: { file: 'flat.csv' } },
+      { export: { file: 'mill.csv' } },
+      { import: { file: 'shop.csv' } },
+    ]);
+    expect(() => init({}, { force: true, exportMeters: ['flat'] })).toThrow('"flat" is saved as import');
+  });
+
   it('saves that answer for a spreadsheet, and a study follows it', () => {
     const options = { from: join(folder, 'd'), members: join(folder, 'members.csv'), exportMeters: ['mill'] };
     init({ 'd/flat.csv': day(15, 0.5), 'd/mill.csv': day(15, 2.5) }, options);
 
     const { file } = attachDownloads(readCommunityFile(out), () => {});
-    expect(file.meterDirections).toEqual([{ export: ['mill'], import: ['flat'] }]);
+    expect(file.meterChoices).toEqual([
+      { meter: 'flat', direction: 'import' },
+      { meter: 'mill', direction: 'export' },
+    ]);
     expect(file.members.map((member) => [!!member.import, !!member.export])).toEqual([
       [true, false],
       [false, true],

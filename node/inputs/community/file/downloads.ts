@@ -1,13 +1,14 @@
 /** Finds members' meters in a folder of downloads. */
-import { basename, dirname, join, relative } from 'node:path';
+import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { type FoundMeter, findFolderMeters } from '../../meter-exports/folder.ts';
+import type { MeterChoice } from '../../meter-exports/meter-choices.ts';
 import { CHANNELS } from '../../meter-exports/series.ts';
 import { dropLeadingZeros } from '../../tables/shown-numbers.ts';
 import { meterKey, metersIn } from './billing-schema.ts';
 import { readAt, readerOf, type Warn } from './measurements.ts';
 import type { MemberSection } from './member-schema.ts';
-import { findMeterDirection } from './meter-directions.ts';
 import type { CommunitySource } from './read.ts';
+import { findSavedMeter, listAnswers, nameNamedMeter } from './saved-meters.ts';
 
 export type KeyedMeter = FoundMeter & { readonly keys: ReadonlySet<string>; readonly isClaimed: boolean };
 
@@ -90,6 +91,22 @@ function dropPredecessors(source: CommunitySource, warn: Warn): CommunitySource 
   return { ...source, file: { ...source.file, members }, fail };
 }
 
+/** The entries with which a member reads a download in the same way once it names the files. */
+function listNamedChoices(
+  entry: MemberSection,
+  { id }: FoundMeter,
+  flows: FoundMeter['flows'],
+  folder: string,
+): MeterChoice[] {
+  const meter = nameNamedMeter(entry, [id]) ?? entry.name;
+  const paths = new Set(
+    flows.flatMap(({ source }) => source.file).map((file) => resolve(folder, file).replaceAll(sep, '/')),
+  );
+  return (flows[0]?.source.choices ?? []).flatMap((choice) =>
+    (choice.files === undefined ? [...paths] : [choice.files]).map((files) => ({ ...choice, meter, files })),
+  );
+}
+
 /** For studies: members that name no files get those of their meters in `readings`. Throws PROFILE_FILE_*. */
 export function attachDownloads(given: CommunitySource, warn: Warn): CommunitySource {
   const folder = given.readings;
@@ -103,6 +120,7 @@ export function attachDownloads(given: CommunitySource, warn: Warn): CommunitySo
     source.file.members.flatMap(({ meter, name }) => meter ?? name),
   );
 
+  const meterChoices = [...(source.file.meterChoices ?? [])];
   const members = source.file.members.map((entry) => {
     const { name, meter, home } = entry;
     if (CHANNELS.some((channel) => entry[channel]?.file !== undefined)) return entry;
@@ -114,13 +132,18 @@ export function attachDownloads(given: CommunitySource, warn: Warn): CommunitySo
       const own = matchMeters(meters, name, id);
       if (own.length === 0 && (id !== undefined || home === undefined))
         warn(`${folder} has no download of "${id ?? name}"; without any, "${name}" is a synthetic home`);
-      const direction = findMeterDirection(source.file.meterDirections, id ?? name);
-      return own.flatMap((download) => download.direct(direction));
+      const answers = listAnswers(findSavedMeter(source.file, id ?? name));
+      return own.flatMap((download) => {
+        const { flows: read } = download.apply(answers);
+        meterChoices.push(...listNamedChoices(entry, download, read, folder));
+        return read;
+      });
     });
 
     const member = { ...entry };
     const isAtGrid = (channel: string) => channel === 'import' || channel === 'export';
-    for (const { channel, source: data } of flows) {
+    for (const { channel, source: found } of flows) {
+      const { choices: _, ...data } = found;
       const file = [data.file].flat().map((own) => relative(dirname(source.path), join(folder, own)));
       if (member[channel]?.file || (channel === 'load' && flows.some((flow) => isAtGrid(flow.channel))))
         warn(
@@ -130,5 +153,5 @@ export function attachDownloads(given: CommunitySource, warn: Warn): CommunitySo
     }
     return member;
   });
-  return { ...source, file: { ...source.file, members } };
+  return { ...source, file: { ...source.file, members, ...(meterChoices.length > 0 && { meterChoices }) } };
 }

@@ -6,7 +6,7 @@ import { MAX_BYTES, readTextFile } from '../../../platform/files/read-file.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { JsonTextError, readJsonText } from '../../config/json-text.ts';
 
-export type ChoiceList = 'fileChoices' | 'bankChoices' | 'meterDirections';
+export type ChoiceList = 'fileChoices' | 'bankChoices';
 
 /** On one line, and valid in JSON as in JSON5. */
 export const writeChoice = (choice: object): string => JSON.stringify(choice, null, 1).replace(/\n */g, ' ');

@@ -5,6 +5,7 @@ import { OBJECTIVE_RULES } from '../../../chain/market/policies/objectives.ts';
 import { hasMinorUnit } from '../../../chain/protocol/locale.ts';
 import { MAX_ZONES } from '../../../chain/protocol/types.ts';
 import { fileChoiceSchema } from '../../meter-exports/choices.ts';
+import { meterChoiceSchema } from '../../meter-exports/meter-choices.ts';
 import { highPriceOf } from '../../tariffs/currencies.ts';
 import { currencyProblemOf, currencySchema, tariffSchema, timeZoneSchema } from '../../tariffs/schema.ts';
 import { bankChoiceSchema } from './bank-choices.ts';
@@ -12,8 +13,8 @@ import { accountKey, BillingSection, labelMembers, meterKey, readMemberNumber } 
 import { FeederSection } from './feeder-schema.ts';
 import { amount, issueReporter, Location, label, localDate, nameKey } from './fields.ts';
 import { MemberSection } from './member-schema.ts';
-import { meterDirectionsSchema } from './meter-directions.ts';
 import { PricesSection } from './prices.ts';
+import { meterDirectionsSchema } from './saved-meters.ts';
 import { PlanningSection, VariantsSection } from './variant-schema.ts';
 
 export const MAX_LISTED_MEMBERS = 2000;
@@ -120,8 +121,11 @@ export const CommunityFile = z
     fileChoices: choices(fileChoiceSchema).describe(
       'How to read meter exports, by layout or file name: [{layout: "time | kWh", stamp: "end"}].',
     ),
+    meterChoices: choices(meterChoiceSchema).describe(
+      'What is true of one meter, such as its direction: [{meter: "mill", direction: "export"}].',
+    ),
     meterDirections: choices(meterDirectionsSchema).describe(
-      'Meters whose downloads state no direction: [{export: ["mill"], import: ["flat"]}].',
+      'The directions that release 0.12.0 saved for downloads that state none; "meterChoices" outranks them.',
     ),
     bankChoices: choices(bankChoiceSchema).describe(
       'How to read bank tables, by layout. "billing pay" adds each layout that you confirm.',

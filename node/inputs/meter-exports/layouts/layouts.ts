@@ -46,6 +46,8 @@ export interface Layout {
   readonly allocation?: AllocationRules;
   /** Finds the name of each meter's holder. */
   readonly holders?: (grid: Grid) => Map<string, string>;
+  /** Each row states its direction by the meter's register, so an import that follows the sun is still an import. */
+  readonly hasTrueDirections?: true;
   /** All registers of one direction add up. */
   readonly summed?: true;
   /** The columns with a role are cumulative registers. */
@@ -134,6 +136,7 @@ const LAYOUTS: readonly (Layout & { readonly header: RegExp })[] = [
     timeZone: 'Europe/Brussels',
     dateOrder: 'dmy',
     summed: true,
+    hasTrueDirections: true,
     roles: [
       ['other', /reacti|capaciti|inducti/],
       ['import', /afname|offtake|prelevement/],

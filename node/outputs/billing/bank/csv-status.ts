@@ -23,6 +23,9 @@ const WAITING =
   /^(?:pending|pdng|scheduled|processing|in progress|on hold|reserved|ausstehend|geplant|in bearbeitung|in attesa|in sospeso|en attente|en cours|pendiente|in behandeling)\b/;
 const FAILED =
   /\b(?:cancell?ed|fail(?:ed|ure)|unsuccessful|rejected|refused|declined|denied|void(?:ed)?|expired|not executed|storniert|abgelehnt|abgebrochen|fehlgeschlagen|nicht ausgefuhrt|(?:annullat|rifiutat|fallit|revocat|non eseguit)[ao]|(?:annule|rejete|refuse|echoue)e?|geannuleerd|geweigerd|mislukt|(?:cancelad|anulad|rechazad|fallid)[ao])\b/;
+const ONLY_FAILED = new RegExp(
+  `^(?:(?:payment|transaction|transfer|zahlung|auftrag|pagamento|paiement) )?${FAILED.source}$`,
+);
 /** A return shows that a column holds statuses, but not whether its row moved money. */
 const STATUS_WORDS = [BOOKED, WAITING, FAILED, NAMES_RETURN];
 
@@ -53,7 +56,11 @@ function findStatusColumns(
 
     const others = rows.filter((row) => !STATUS_WORDS.some((pattern) => says(row, column, pattern)));
     const areFew = 2 * others.length < rows.length && others.every((row) => !isMissing(textAt(row, column)));
-    return !says(header, column, TEXT_HEADING) && areFew && has(BOOKED);
+    if (says(header, column, TEXT_HEADING)) return false;
+    if (has(BOOKED)) return areFew;
+
+    // Without a booked row, a cell must be the bare status, and no sentence that mentions a failure.
+    return has(ONLY_FAILED) && rows.every((row) => !isMissing(textAt(row, column)));
   });
 }
 

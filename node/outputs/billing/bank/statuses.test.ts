@@ -139,3 +139,24 @@ it.each([
 ])('finds the columns of %s', (header, received, paid) => {
   expect(read([header, `13.05.2026;${received}`, `14.05.2026;${paid}`]).cents).toEqual([6000, -350]);
 });
+
+it.each([
+  [['Failed'], []],
+  [['Payment rejected', 'Cancelled'], []],
+  [['Failed', 'Scheduled'], []],
+  [['Share of the cancelled trip'], [3000]],
+  [
+    ['Cancelled', ''],
+    [3000, 3000],
+  ],
+])('books no failed row in a table without a booked one: %j', (results, cents) => {
+  const rows = results.map((result, i) => `2026-05-2${i},30,${result}`);
+  expect(read(['Date,Amount,Result', ...rows]).cents).toEqual(cents);
+});
+
+it('asks about an unknown status beside a failed row', () => {
+  const table = ['Date,Amount,Result', '2026-05-20,30,Failed', '2026-05-21,5,Accepted'];
+
+  expect(() => read(table)).toThrow('the status "Accepted"');
+  expect(read(table, { bookedStatus: 'Accepted' }).cents).toEqual([500]);
+});

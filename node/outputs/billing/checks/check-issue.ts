@@ -18,6 +18,7 @@ import {
   checkInheritedMandates,
   checkMoves,
   checkOneOffs,
+  checkPayouts,
   checkSuccessors,
 } from './members.ts';
 import { checkIssuer, checkModel, checkPrices } from './terms.ts';
@@ -31,12 +32,13 @@ interface IssueFindings {
 
 /**
  * `issue` comes from `prepareIssue`, which has already refused a file that lacks a member of the books.
- * Throws CONFIG_INVALID.
+ * `isAttended`: a user at a terminal will be asked about doubts. Throws CONFIG_INVALID.
  */
 export function checkIssue(
   request: IssueRequest,
   issue: Issue,
   meterTotals: readonly MeterTotal[] = [],
+  { isAttended = false } = {},
 ): IssueFindings {
   const { file } = request.source;
   const findings = [
@@ -45,6 +47,7 @@ export function checkIssue(
     checkFirstNumber,
     checkSuccessors,
     checkBankDetails,
+    ...(isAttended ? [] : [checkPayouts]),
     checkInheritedMandates,
     checkCopiedOpenings,
     checkDroppedMeters,

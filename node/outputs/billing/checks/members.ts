@@ -77,11 +77,12 @@ const isSuccessor = (member: MemberSection, former: MemberSection): boolean =>
 const hasBilledMeter = (member: MemberSection, billed: readonly string[]): boolean =>
   meterKeys(member).some((key) => billed.map(bareMeterKey).includes(bareMeterKey(key)));
 
+const nameHolder = ({ accountHolder, name }: MemberSection): string => accountHolder ?? name;
+
 /** A copied entry keeps the bank details of its original. One person may pay for several members, as `accountHolder`. */
 export function checkBankDetails({ source, books }: IssueRequest, issue: Issue): Finding[] {
   const { members } = source.file;
   const ledger = buildLedger(books);
-  const holder = ({ accountHolder, name }: MemberSection) => accountHolder ?? name;
 
   return issue.invoices.flatMap(({ account, recipient, mandate, settledBy }): Finding[] => {
     const member = members.find((entry) => accountKey(entry) === account)!;
@@ -96,11 +97,37 @@ export function checkBankDetails({ source, books }: IssueRequest, issue: Issue):
     if (other === undefined) return [];
 
     const names = members.filter((entry) => entry === member || entry === other).map(({ name }) => name);
-    const isStatedPayer = holder(other) === holder(member);
+    const isStatedPayer = nameHolder(other) === nameHolder(member);
     const message = `"${names.join('" and "')}" have the same ${sharesMandate(other) ? `mandate ${mandate!.id}` : 'iban'}`;
     const remedy =
       'give each its own iban and mandate or, if one person pays for both, that name as accountHolder';
     return [{ level: isStatedPayer ? 'doubt' : 'stop', message, remedy }];
+  });
+}
+
+/** A payout cannot be called back. A user at a terminal is asked about a shared account; a script cannot be. */
+export function checkPayouts({ source, books }: IssueRequest, issue: Issue): Finding[] {
+  if (issue.isRebuilt) return [];
+
+  const { members } = source.file;
+  const ledger = buildLedger(books);
+  const findLastIban = (member: MemberSection) =>
+    ensureAccount(ledger, accountKey(member)).documents.at(-1)?.invoice.recipient.iban;
+
+  return issue.invoices.flatMap(({ account, recipient: { iban }, settledBy }): Finding[] => {
+    if (settledBy !== 'payout') return [];
+
+    // Two members whose IBANs were exchanged share none, but each has the one that the other was billed with.
+    const member = members.find((entry) => accountKey(entry) === account)!;
+    const hasIban = (other: MemberSection) =>
+      validIban(other.iban ?? '') === iban || (findLastIban(member) !== iban && findLastIban(other) === iban);
+    const other = members.find((entry) => nameHolder(entry) !== nameHolder(member) && hasIban(entry));
+    if (other === undefined) return [];
+
+    const message = `"${member.name}" is due a payout, but has the iban of "${other.name}"`;
+    const remedy =
+      'give each its own iban or, if one person holds the account, give both that name as accountHolder';
+    return [{ level: 'stop', message, remedy }];
   });
 }
 

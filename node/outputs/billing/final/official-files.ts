@@ -10,10 +10,18 @@ import {
   listOverloads,
 } from '../../../inputs/meter-exports/connection.ts';
 import { checkPlausibility } from '../../../inputs/meter-exports/plausibility.ts';
-import { type Period as Interval, type Series, sliceSeries } from '../../../inputs/meter-exports/series.ts';
+import {
+  type Period as Interval,
+  joinPeriods,
+  overlaps,
+  type Series,
+  sliceSeries,
+} from '../../../inputs/meter-exports/series.ts';
 import { localDateAt } from '../../../platform/time/local-time.ts';
+import { sum } from '../../../platform/util/sums.ts';
 import { addMonths } from '../../../platform/util/time.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
+import { withKwh } from '../../reports/format.ts';
 import { minuteText } from '../../reports/statement/rows.ts';
 import { describeConstant } from '../constant-columns.ts';
 import { askForRegisterDirection, describeFileFault } from '../file-faults.ts';
@@ -84,6 +92,28 @@ export function describeVoided([column]: readonly string[], { settled, records }
   ];
 }
 
+/**
+ * A recalculation takes back booked values only in a direction for which the files have some, because another meter
+ * may measure the other. Warns of the energy that stays in the times that the files cover.
+ */
+export function listKeptDirections(
+  meters: ReadonlyMap<string, Official>,
+  { month, members }: SettledMonth,
+): string[] {
+  return members.flatMap(({ id, official }) => {
+    const given = meters.get(id) ?? {};
+    const rows = joinPeriods(Object.values(given.rows ?? {}).flat());
+    const hasRows = (i: number) =>
+      rows.some((own) => overlaps(own, { startMs: startOfStep(month, i), endMs: startOfStep(month, i + 1) }));
+
+    return DIRECTIONS.filter((direction) => given[direction] === undefined).flatMap((direction) => {
+      const keptWh = sum((official[direction] ?? []).map((wh, i) => (wh && hasRows(i) ? wh : 0)));
+      if (keptWh === 0) return [];
+      return `the files have no ${direction} of ${id}, so the ${withKwh(keptWh)} that were booked for their days of ${month.period.month} stay; if those are wrong, write the true values or 0 into the empty cells`;
+    });
+  });
+}
+
 const findBilledTime = ({ period, fromStep, untilStep }: ChainMonth): Interval => ({
   startMs: stepStartMs(period, fromStep),
   endMs: stepStartMs(period, untilStep),
@@ -124,14 +154,19 @@ function listFileFaults(sources: OfficialSources, settled: SettledMonth): string
   return [...sources].flatMap(([member, meters]) => {
     const time = findMemberTime(settled, member);
 
-    return meters.flatMap(({ channels, held = time }) => {
+    return meters.flatMap(({ channels, saved, held = time }) => {
       const span = intersect(time, held);
       if (isEmpty(span)) return [];
 
       const flows = DIRECTIONS.flatMap((channel) =>
-        channels[channel] ? { ...channels[channel], channel, name: `${channel} of ${member}`, span } : [],
+        channels[channel]
+          ? { ...channels[channel], channel, name: `${channel} of ${member}`, span, saved }
+          : [],
       );
-      const faults = flows.flatMap((flow) => describeFileFault(flow, settled.month.period.timeZone) ?? []);
+      const faults = flows.flatMap((flow) => {
+        const opposite = flows.filter((other) => other !== flow);
+        return describeFileFault({ ...flow, opposite }, settled.month.period.timeZone) ?? [];
+      });
       return [...faults, ...askForRegisterDirection(flows, true)];
     });
   });
@@ -160,7 +195,9 @@ export function listGuessedAmounts(
   );
 
   for (const fault of listFileFaults(sources, settled))
-    problems.push(`${fault}. Name the community file with --community`);
+    problems.push(
+      `${fault}. Each signer needs that entry, in the community file that it names with --community`,
+    );
 
   const needsPrices = month.recorded.steps.some(({ policy }) => followsWholesale(policy.tariff));
   return needsPrices && unitDoubt !== undefined ? [...problems, unitDoubt] : problems;

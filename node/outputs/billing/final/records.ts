@@ -92,17 +92,23 @@ const recordFiles = (folder: string): string[] => listFiles(folder, /^\d{4}\.jso
 export const listRecordedMonths = (billingDir: string | null): string[] =>
   billingDir === null ? [] : listFiles(join(billingDir, 'final'), /^\d{4}-\d\d$/);
 
-/** Whether the folder has members' check files for the whole month. Every release writes them at a close. */
-export function hasWholeChecks(billingDir: string | null, { month, untilStep }: Period): boolean {
-  if (billingDir === null) return false;
+/** The root in the folder's check files, if those cover the whole month. Every release writes them at a close. */
+export function readCheckedRoot(billingDir: string | null, { month, untilStep }: Period): string | null {
+  if (billingDir === null) return null;
   const folder = finalFolder(billingDir, month);
   const [name] = listFiles(folder, /^p-\d+\.json$/);
-  if (name === undefined) return false;
+  if (name === undefined) return null;
 
   const path = join(folder, name);
-  const { community, own } = parseCheck(readTextFile(path, MAX_BYTES.settings), path);
-  return community.fromStep + own.sources.length === untilStep;
+  const { root, community, own } = parseCheck(readTextFile(path, MAX_BYTES.settings), path);
+  return community.fromStep + own.sources.length === untilStep ? root : null;
 }
+
+export const hasWholeChecks = (billingDir: string | null, period: Period): boolean =>
+  readCheckedRoot(billingDir, period) !== null;
+
+export const hasRecords = (billingDir: string, month: string): boolean =>
+  recordFiles(finalFolder(billingDir, month)).length > 0;
 
 const fromNewerRelease = (path: string): WattmeshError =>
   billingError(
@@ -174,6 +180,20 @@ export function readClosing(billingDir: string | null, month: string, root: stri
 
 export function writeClosing(billingDir: string, month: string, root: string | null, closing: Closing): void {
   storePrivateFile(closingPath(billingDir, month), storedText({ root, closing }));
+}
+
+const RecordsPlace = z.strictObject({ books: z.string() });
+const placePath = (billingDir: string, month: string): string =>
+  join(finalFolder(billingDir, month), 'books.json');
+
+/** The other books that have the month's records, if a close has noted them. Throws BILLING_FILE. */
+export function readRecordsPlace(billingDir: string, month: string): string | undefined {
+  const path = placePath(billingDir, month);
+  return existsSync(path) ? readStored(path, RecordsPlace, 'delete it').books : undefined;
+}
+
+export function writeRecordsPlace(billingDir: string, month: string, books: string): void {
+  storePrivateFile(placePath(billingDir, month), storedText({ books }));
 }
 
 /** The checksum guards the terms, as in the journal. */

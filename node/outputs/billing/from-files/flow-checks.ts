@@ -24,7 +24,7 @@ import { withKwh } from '../../reports/format.ts';
 import { minuteText } from '../../reports/statement/rows.ts';
 import { describeConstant } from '../constant-columns.ts';
 import { askForRegisterDirection, describeFileFault } from '../file-faults.ts';
-import { type Flow, nameFlow } from './meters.ts';
+import { type Flow, isDraw, nameFlow } from './meters.ts';
 import { groupByPoint } from './readings.ts';
 
 interface Context {
@@ -95,8 +95,14 @@ function checkLimit(flow: Flow, series: Series, limitW: number, context: Context
   };
 }
 
-function checkFlow(given: Flow, isBehindMeter: boolean, context: Context): { flow: Flow; errors: string[] } {
-  const { series, byFile = [], span } = given;
+const listOpposite = (flow: Flow, all: readonly Flow[]) =>
+  all.flatMap((other) => {
+    const { series, byFile = [], saved } = other;
+    return series && saved?.id === flow.saved?.id && isDraw(other) !== isDraw(flow) ? { series, byFile } : [];
+  });
+
+function checkFlow(given: Flow, all: readonly Flow[], context: Context): { flow: Flow; errors: string[] } {
+  const { series, byFile = [], span, saved, guess } = given;
   if (series === undefined) return { flow: given, errors: [] };
 
   const { connectionKw } = context.member;
@@ -106,11 +112,16 @@ function checkFlow(given: Flow, isBehindMeter: boolean, context: Context): { flo
 
   // The limit follows from the month alone, so that later downloads do not change it.
   const connectionW = connectionKw === undefined ? undefined : fromKilo(connectionKw);
+  const isBehindMeter = all.length > 1 && all.some(({ channel }) => channel === 'load' || channel === 'pv');
   const limitW = findLimitW(sliceSeries(series, span) ?? series, connectionW, isBehindMeter);
   const flow = { ...given, name, byFile, ...fillFromRegister(series, byFile, limitW, { billed: span }) };
   warnOfChange(flow, context);
 
-  const fault = describeFileFault(flow, context.timeZone);
+  const fault = describeFileFault(
+    { ...flow, saved: saved!, opposite: listOpposite(given, all) },
+    context.timeZone,
+    guess?.isPaired,
+  );
   const checked = checkLimit(flow, flow.series, limitW, context);
   const errors = fault === undefined ? checked.errors : [fault];
   return { flow: { ...flow, series: checked.series }, errors };
@@ -118,9 +129,7 @@ function checkFlow(given: Flow, isBehindMeter: boolean, context: Context): { flo
 
 /** Returns the flows with the energy that their registers counted, and an error for each that cannot be right. */
 export function checkFlows(given: readonly Flow[], context: Context): { flows: Flow[]; errors: string[] } {
-  const isBehindMeter =
-    given.length > 1 && given.some(({ channel }) => channel === 'load' || channel === 'pv');
-  const checked = given.map((flow) => checkFlow(flow, isBehindMeter, context));
+  const checked = given.map((flow) => checkFlow(flow, given, context));
   const flows = checked.map(({ flow }) => flow);
 
   const questions = groupByPoint(flows).flatMap((own) => askForRegisterDirection(own, context.wasBilled));

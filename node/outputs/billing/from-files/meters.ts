@@ -9,8 +9,13 @@ import {
 } from '../../../inputs/community/file/downloads.ts';
 import { readerOf, readMeasurements, type Warn } from '../../../inputs/community/file/measurements.ts';
 import type { MemberSection } from '../../../inputs/community/file/member-schema.ts';
-import { type DirectionGuess, directFlows } from '../../../inputs/community/file/meter-directions.ts';
 import type { CommunitySource } from '../../../inputs/community/file/read.ts';
+import {
+  type DirectionGuess,
+  directFlows,
+  findSavedMeter,
+  type SavedMeter,
+} from '../../../inputs/community/file/saved-meters.ts';
 import type { Allocation } from '../../../inputs/meter-exports/allocation.ts';
 import { type FoundMeter, findFolderMeters } from '../../../inputs/meter-exports/folder.ts';
 import { isDirectionNotice } from '../../../inputs/meter-exports/guessed-directions.ts';
@@ -20,6 +25,7 @@ import type { MeterRegister } from '../../../inputs/meter-exports/register-steps
 import {
   type Channel,
   type FileSeries,
+  isDrawn,
   overlaps,
   type Period,
   periodOf,
@@ -44,6 +50,8 @@ export interface Flow {
   readonly meter: string;
   /** When the member held the meter within the month. */
   readonly span: Period;
+  /** What the community file says about the meter. Absent without `series`. */
+  readonly saved?: SavedMeter;
   /** Set if a download of that time states no direction. */
   readonly guess?: DirectionGuess | undefined;
 }
@@ -61,7 +69,7 @@ interface MemberFlows {
 export const nameFlow = ({ channel, meter }: Flow): string =>
   meter === '' ? channel : `${channel} of meter ${meter}`;
 
-export const isDraw = ({ channel }: Flow): boolean => channel === 'import' || channel === 'load';
+export const isDraw = ({ channel }: Flow): boolean => isDrawn(channel);
 
 export const measureWh = ({ series, span }: Flow): number => measureIn(series, span).wh;
 
@@ -214,6 +222,12 @@ function findKwp({ file, rowNotes }: CommunitySource, member: MemberSection, id 
   return rowNotes?.[file.members.indexOf(member)]?.kwpByMeter?.get(meterKey(id)) ?? member.pv?.kwp;
 }
 
+/** A browser numbers downloads of one name in the order in which they come. */
+const isNameless = (meter: FoundMeter, all: readonly FoundMeter[]): boolean =>
+  meter.id === '' &&
+  meter.fileKey !== '' &&
+  all.some((other) => other !== meter && other.fileKey === meter.fileKey);
+
 /** Like `namedFlows`, from a folder. Throws BILLING_METER, PROFILE_FILE_*. */
 export function folderFlows(
   source: CommunitySource,
@@ -225,23 +239,26 @@ export function folderFlows(
   const reader = readerOf(source, folder, readRules(log, billed));
   const { meters: inFolder, notices, leftOut } = findFolderMeters(folder, reader, { isExact: true });
 
-  // A file that is left out is an error, and a guessed direction a question.
-  for (const notice of notices) {
-    if (!isDirectionNotice(notice) && !leftOut.some(({ message }) => notice.includes(message))) warn(notice);
-  }
-
   const listed = source.file.members.flatMap(({ meter, name }) => meter ?? name);
   const meters = keyMeters(inFolder, [...listed, ...billed.flatMap(({ kept }) => kept?.meters ?? [])]);
   const unused = new Set<KeyedMeter>(meters);
+  const chosenNotices = new Set<string>();
   const flowsOf = (member: MemberSection, id: string | undefined, span: Period): Flow[] => {
     const meter = findMeter(reader, meters, member, id);
     if (meter === undefined) return [absent('import', span, id)];
     unused.delete(meter);
 
-    return directFlows(meter, id ?? member.name, span, source.file.meterDirections).map((flow) => {
+    const saved = {
+      ...findSavedMeter(source.file, id ?? member.name),
+      isNameless: isNameless(meter, meters),
+    };
+    const directed = directFlows(meter, saved, span);
+    for (const notice of directed.notices) chosenNotices.add(notice);
+
+    return directed.flows.map((flow) => {
       const { channel, allocation, guess, needsKwp, source: file } = flow;
       const { series, byFile } = needsKwp ? reader.series(file, channel, findKwp(source, member, id)) : flow;
-      return { channel, series, byFile, allocation, meter: id ?? meter.id, span, guess };
+      return { channel, series, byFile, allocation, meter: id ?? meter.id, span, saved, guess };
     });
   };
 
@@ -265,6 +282,12 @@ export function folderFlows(
     if (expects.import && lacks('import', 'load')) flows.push(absent('import', span));
     return flows;
   });
+
+  // A meter's entries may settle a notice. A file that is left out is an error, and a guessed direction a question.
+  const replaced = new Set(meters.flatMap((meter) => (unused.has(meter) ? [] : meter.notices)));
+  for (const notice of new Set(notices).difference(replaced).union(chosenNotices)) {
+    if (!isDirectionNotice(notice) && !leftOut.some(({ message }) => notice.includes(message))) warn(notice);
+  }
 
   const dated = source.file.members.flatMap(({ meterDates = [] }) => meterDates);
   for (const found of unused) {

@@ -1,19 +1,15 @@
 /** Asks for the directions and units that meter files do not state, so that no guess becomes an amount. */
 import { accountKey } from '../../../inputs/community/file/billing-schema.ts';
-import {
-  type DirectionGuess,
-  isSameMeter,
-  type MeterDirections,
-} from '../../../inputs/community/file/meter-directions.ts';
 import { writeChoice } from '../../../inputs/community/file/save-choice.ts';
+import { type DirectionGuess, isSameMeter } from '../../../inputs/community/file/saved-meters.ts';
 import { overlaps, periodOf } from '../../../inputs/meter-exports/series.ts';
-import { listOf } from '../../../inputs/tables/table.ts';
 import { addMonths } from '../../../platform/util/time.ts';
-import { usageError } from '../../../platform/util/usage-error.ts';
 import { withKwh } from '../../reports/format.ts';
 import type { Books } from '../books/journal.ts';
 import { findLatestInvoices } from '../invoices/issue.ts';
+import { NAMELESS_REMEDY, nameLayouts, selectFiles } from '../meter-entries.ts';
 import type { Invoice } from '../model/invoice.ts';
+import type { Energy } from '../model/totals.ts';
 import type { MonthMember } from './members.ts';
 import { type Flow, isDraw, measureWh } from './meters.ts';
 
@@ -23,6 +19,8 @@ export interface AskedMeter {
   readonly flows: readonly Flow[];
   /** Whether an invoice shows that its files were read in this way before. */
   readonly isKnown: boolean;
+  /** Whether a revision finds the energy that the member's invoice billed. */
+  readonly isBilled: boolean;
 }
 
 const sideOf = (flow: Flow) => (isDraw(flow) ? 'importWh' : 'exportWh');
@@ -40,59 +38,46 @@ function agreesWith(invoice: Invoice, { meters }: MonthMember, flows: readonly F
   });
 }
 
-/** `flows` are in the order of `members`. A revision compares with the month's own invoices. */
+/** `flows` and `totals` are in the order of `members`. A revision compares with the month's own invoices. */
 export function listAskedMeters(
   books: Books,
   month: string,
   members: readonly MonthMember[],
   flows: readonly (readonly Flow[])[],
+  totals: readonly Energy[],
 ): AskedMeter[] {
-  const invoices = new Map(
-    [addMonths(month, -1), month].flatMap((own) => [...findLatestInvoices(books, own)]),
-  );
+  const before = findLatestInvoices(books, addMonths(month, -1));
+  const closed = findLatestInvoices(books, month);
 
   return members.flatMap((member, i) => {
-    const invoice = invoices.get(accountKey(member.entry));
+    const billed = closed.get(accountKey(member.entry));
+    const invoice = billed ?? before.get(accountKey(member.entry));
     const isKnown = invoice !== undefined && agreesWith(invoice, member, flows[i]!);
+    const isBilled = billed?.importWh === totals[i]!.importWh && billed.exportWh === totals[i]!.exportWh;
     const byMeter = Map.groupBy(flows[i]!, ({ meter }) => meter);
-    return [...byMeter.values()].map((own) => ({ member: member.entry.name, flows: own, isKnown }));
+    return [...byMeter.values()].map((own) => ({ member: member.entry.name, flows: own, isKnown, isBilled }));
   });
 }
 
-const findGuess = ({ flows }: AskedMeter): DirectionGuess | undefined =>
+export const findGuess = ({ flows }: AskedMeter): DirectionGuess | undefined =>
   flows.find(({ guess }) => guess)?.guess;
 
-/** A meter with both directions feeds in, so the answer `import` does not explain it. */
-export function lacksDirection(meter: AskedMeter): boolean {
-  const guess = findGuess(meter);
-  if (guess === undefined || meter.isKnown) return false;
-  return guess.answer === undefined || (guess.isPaired && guess.answer === 'import');
-}
+/** The name by which an entry lists a meter with a guess. */
+export const nameAsked = ({ flows }: AskedMeter): string => flows.find(({ guess }) => guess)!.saved!.id;
 
-/** The meters that are read as import only because they were billed so before. */
-const listAssumedImports = (meters: readonly AskedMeter[]): DirectionGuess[] =>
-  meters
-    .filter(({ isKnown, flows }) => isKnown && flows.every((flow) => sideOf(flow) === 'importWh'))
-    .flatMap((meter) => findGuess(meter) ?? [])
-    .filter(({ answer }) => answer === undefined);
+export const lacksDirection = (meter: AskedMeter): boolean =>
+  findGuess(meter)?.isAnswered === false && !meter.isKnown;
 
-/** An earlier release may have billed a plant as a consumer. */
+/** Warns of the meters that are read as import only because they were billed so. An earlier release may have billed a plant as a consumer. */
 export function warnOfAssumedImports(meters: readonly AskedMeter[]): string[] {
-  const ids = listAssumedImports(meters).map(({ id }) => id);
-  if (ids.length === 0) return [];
+  const entries = meters
+    .filter((meter) => meter.isKnown && findGuess(meter)?.isAnswered === false && meter.flows.every(isDraw))
+    .map((meter) => writeChoice({ meter: nameAsked(meter), direction: 'DIRECTION' }));
+  if (entries.length === 0) return [];
 
   return [
-    `${listOf(ids)}: no direction is stated, and import is billed as before; name those that feed in with --export-meters, or add --export-meters none`,
+    `no direction is stated, and import is billed as before; append ${entries.join(', ')} to "meterChoices", with import or export in place of DIRECTION`,
   ];
-}
-
-/** A list leaves saved answers alone: it may be meant for a new meter only, and a command may be repeated. */
-export function warnOfSavedExports(meters: readonly AskedMeter[], exporting: readonly string[]): string[] {
-  const remedy = 'if that is wrong, move it from "export" to "import" under "meterDirections"';
-  return meters
-    .flatMap((meter) => findGuess(meter) ?? [])
-    .filter(({ id, answer }) => answer === 'export' && !exporting.some((own) => isSameMeter(own, id)))
-    .map(({ id }) => `"${id}" is still billed as feeding in, as was saved; ${remedy}`);
 }
 
 const listLayoutsWithoutUnit = ({ byFile = [], span }: Flow): string[] =>
@@ -102,31 +87,42 @@ const listLayoutsWithoutUnit = ({ byFile = [], span }: Flow): string[] =>
 
 const nameMeter = (id: string, member: string): string => (id === member ? id : `${id} ("${member}")`);
 
-function describeDirection(meter: AskedMeter): string {
-  const { id, isPaired } = findGuess(meter)!;
-  const flows = meter.flows.filter(({ guess }) => guess);
-
-  const totals = flows
-    .map((flow) => `${withKwh(measureWh(flow))} that look like ${flow.channel}`)
-    .join(', and ');
-  const hint = '; list it if that is right, or else name its columns in "fileChoices"';
-  return `  ${nameMeter(id, meter.member)}: ${totals}${isPaired ? hint : ''}`;
+export function describeGuess(meter: AskedMeter): string {
+  const totals = meter.flows
+    .filter(({ guess }) => guess)
+    .map((flow) => `${withKwh(measureWh(flow))} that look like ${flow.channel}`);
+  return `${nameMeter(nameAsked(meter), meter.member)}: ${totals.join(', and ')}`;
 }
 
-/** `answerWith` says how the list of the meters that feed in is given. */
-export function askDirections(meters: readonly AskedMeter[], answerWith: string): string[] {
+function askDirection(meter: AskedMeter): string[] {
+  const flows = meter.flows.filter(({ guess }) => guess);
+  if (flows[0]!.saved!.isNameless) return [`  ${describeGuess(meter)}; ${NAMELESS_REMEDY}`];
+
+  // Which of two columns is which holds only for their layout.
+  const { isPaired } = findGuess(meter)!;
+  const files = flows.flatMap(({ byFile = [], span }) => selectFiles(byFile, span));
+  const layout = isPaired ? nameLayouts(files) : undefined;
+  const hint = isPaired ? '; for this meter, write both if that is right, or else swapped' : '';
+  return [
+    `  ${writeChoice({ meter: nameAsked(meter), layout, direction: 'DIRECTION' })}`,
+    `    ${describeGuess(meter)}${hint}`,
+  ];
+}
+
+export function askDirections(meters: readonly AskedMeter[]): string[] {
   const open = meters.filter(lacksDirection);
   if (open.length === 0) return [];
+
   return [
-    'Which of these meters feed into the grid? Their files state no direction.',
-    ...open.map(describeDirection),
-    answerWith,
+    'In which direction do these meters measure? Their files state none.',
+    ...open.flatMap(askDirection),
+    'Append each entry to the list "meterChoices" in the community file, with the direction in place of DIRECTION: import if the meter draws from the grid, or export if it feeds in.',
   ];
 }
 
 export function askUnits(meters: readonly AskedMeter[]): string[] {
-  const open = meters.flatMap(({ member, flows, isKnown }) =>
-    (isKnown ? [] : flows).flatMap((flow) =>
+  const open = meters.flatMap(({ member, flows, isBilled }) =>
+    (isBilled ? [] : flows).flatMap((flow) =>
       [...new Set(listLayoutsWithoutUnit(flow))].map((layout) => ({
         layout,
         total: `    ${nameMeter(flow.meter || member, member)}: ${withKwh(measureWh(flow))}, if the values are in kWh`,
@@ -142,34 +138,6 @@ export function askUnits(meters: readonly AskedMeter[]): string[] {
       ...own.map(({ total }) => total),
     ]),
     'Compare the totals with the portal. Add each entry to the list "fileChoices" in the community file, with the unit in place of UNIT: kWh, or kW if the values are mean power.',
+    'An entry applies to every meter in its layout, unless "files" limits it. If their units differ, add it to "meterChoices" instead, once for each, with that meter as "meter".',
   ];
-}
-
-/**
- * Turns the list of the meters that feed in into an entry of `meterDirections`: the other meters that were asked about
- * only draw. Undefined if that changes nothing. Throws USAGE.
- */
-export function answerDirections(
-  meters: readonly AskedMeter[],
-  exporting: readonly string[],
-): MeterDirections | undefined {
-  const guesses = meters.flatMap((meter) => findGuess(meter) ?? []);
-  const unknown = exporting.find((id) => id !== 'none' && !guesses.some((own) => isSameMeter(own.id, id)));
-  if (unknown !== undefined)
-    throw usageError(
-      `"${unknown}" is no meter whose files lack a direction`,
-      guesses.length === 0
-        ? 'leave out --export-meters'
-        : `choose among ${listOf(guesses.map(({ id }) => id))}, or none`,
-    );
-
-  const isListed = ({ id }: DirectionGuess) => exporting.some((other) => isSameMeter(id, other));
-  const open = meters.filter(lacksDirection).map((meter) => findGuess(meter)!);
-  const asked = open.length > 0 ? open : listAssumedImports(meters);
-  const listIds = (some: readonly DirectionGuess[]) => [...new Set(some.map(({ id }) => id))];
-  const answer = {
-    export: listIds(guesses.filter((own) => isListed(own) && own.answer !== 'export')),
-    import: listIds(asked.filter((own) => !isListed(own) && !own.isPaired)),
-  };
-  return answer.export.length + answer.import.length === 0 ? undefined : answer;
 }

@@ -57,6 +57,7 @@ export const PRIVATE_FILE_FIELDS = {
   weather: { file: 'SECRET-weather.json' },
   billing: { issuer: { address: 'SECRET', iban }, smtp: { host: 'SECRET.example', user: 'SECRET' } },
   fileChoices: [{ layout: 'SECRET', stamp: 'end' }],
+  meterChoices: [{ meter: 'SECRET', direction: 'export' }],
   meterDirections: [{ export: ['SECRET'], import: ['SECRET'] }],
   bankChoices: [{ layout: 'SECRET' }],
   variants: [{ name: 'SECRET', addMembers: [{ name: 'SECRET newcomer', iban }] }],

@@ -1,0 +1,193 @@
+/** An entry reaches its own meter, and overrules only the headings that it names. Two days are enough to show that. */
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { loadVariant } from '../../../inputs/community/file/variants.ts';
+import { totalWh } from '../../../inputs/meter-exports/series.ts';
+import { kwh, listReadings, range, startJune, use, writeRows } from './testing/flat.ts';
+
+const DAYS = [0, 48];
+/** 9 kWh a day, around noon. */
+const sun = (hour) => [100, 400, 900, 1300, 1800, 1800, 1300, 900, 400, 100][(hour % 24) - 7] ?? 0;
+const night = (hour) => (sun(hour) ? 0 : 500 + (hour % 2) * 100);
+const sumDays = (flow) => totalWh({ wh: range(...DAYS).map(flow) });
+const [SUN_WH, NIGHT_WH, USE_WH] = [sun, night, use].map(sumDays);
+
+const writeFlows = (headings, ...flows) =>
+  writeRows(headings, (hour) => flows.map((flow) => kwh(flow(hour))), DAYS);
+const listEntries = (stop) =>
+  stop.match(/\{"meter".*?\}/g).map((text) => JSON.parse(text.replace('FACTOR', '40')));
+
+/** `files` replace or join the flat's. `read` takes keys of the community file. */
+function start(files, members = [{ name: 'Flat', meter: 'flat' }]) {
+  const lane = startJune('');
+  const file = JSON.parse(readFileSync(lane.at('community.json5'), 'utf8'));
+  for (const [name, text] of Object.entries(files)) lane.write(`e/${name}.csv`, text);
+
+  function save(keys = {}) {
+    const own = { ...file, readings: 'e', members, ...keys };
+    const dated = own.members.map((member) => ({ ...member, left: '2026-06-02' }));
+    return lane.write('community.json5', JSON.stringify({ ...own, members: dated }));
+  }
+  function read(keys = {}) {
+    save(keys);
+    const { stop, totals } = lane.read();
+    return { stop, energy: totals.members.map(({ importWh, exportWh }) => [importWh, exportWh]) };
+  }
+  return { read, save, write: lane.write };
+}
+
+const ROOF = { meter: 'flat', layout: 'Start | Import (kWh)', direction: 'export' };
+
+it.each([
+  ['meterDirections', [{ import: ['flat'] }]],
+  ['meterDirections', [{ export: ['flat'] }]],
+  ['meterChoices', [{ meter: 'flat', direction: 'import' }]],
+  ['meterChoices', [{ ...ROOF, layout: 'Start | Bezug (kWh)' }]],
+])('does not let %s %j answer the solar stop', (list, entries) => {
+  const { read } = start({ flat: writeFlows('Import (kWh)', sun) });
+  const { stop } = read({ [list]: entries });
+  expect(stop).toContain('like solar generation');
+
+  const [fed, drawn] = listEntries(stop).map((entry) => {
+    const meterChoices = [...(list === 'meterChoices' ? entries : []), entry];
+    return read({ [list]: entries, meterChoices });
+  });
+  expect(fed).toEqual({ stop: '', energy: [[0, SUN_WH]] });
+  expect(drawn).toEqual({ stop: '', energy: [[SUN_WH, 0]] });
+});
+
+it.each([
+  ['export', 'Verbrauch in kWh'],
+  ['import', 'Export (kWh)'],
+])('stops at a saved %s under the heading %s, and names its list', (direction, heading) => {
+  const { read } = start({ flat: writeFlows(heading, use) });
+  const meterDirections = [{ [direction]: ['flat'] }];
+  const { stop } = read({ meterDirections });
+  expect(stop).toContain(`"meterDirections" lists "flat" as ${direction}`);
+
+  expect(listEntries(stop).map((entry) => read({ meterDirections, meterChoices: [entry] }))).toEqual([
+    { stop: '', energy: [[0, USE_WH]] },
+    { stop: '', energy: [[USE_WH, 0]] },
+  ]);
+});
+
+it.each([
+  ['one file', { flat: writeFlows('Import (kWh),Export (kWh)', sun, night) }],
+  [
+    'two files',
+    { 'flat-a': writeFlows('Meter,Import (kWh)', sun), 'flat-b': writeFlows('Meter,Export (kWh)', night) },
+  ],
+])('names both columns of a meter with swapped headings in %s, and turns neither alone', (_, given) => {
+  const withId = (text) => (text.includes('Meter') ? text.replaceAll('Z,', 'Z,M1000001,') : text);
+  const files = Object.fromEntries(Object.entries(given).map(([name, text]) => [name, withId(text)]));
+  const meter = 'flat' in files ? 'flat' : 'M1000001';
+  const { read } = start(files, [{ name: 'Flat', meter }]);
+
+  const { stop } = read();
+  const [swapped, both] = listEntries(stop);
+  expect(stop).toContain('if "Import (kWh)" is fed in and "Export (kWh)" is drawn');
+  expect(read({ meterChoices: [swapped] })).toEqual({ stop: '', energy: [[NIGHT_WH, SUN_WH]] });
+  expect(read({ meterChoices: [both] })).toEqual({ stop: '', energy: [[SUN_WH, NIGHT_WH]] });
+
+  const partial = meter === 'flat' ? [] : [{ layout: swapped.layout[0] }];
+  for (const keys of [{ direction: 'export' }, { direction: 'import' }, ...partial])
+    expect(read({ meterChoices: [{ ...swapped, ...keys }] })).toEqual({ stop, energy: [[SUN_WH, NIGHT_WH]] });
+});
+
+it('stops once a meter whose heading was overruled has a second direction', () => {
+  const { read } = start({ flat: writeFlows('Import (kWh),Export (kWh)', night, sun) });
+  const meterChoices = [{ ...ROOF, layout: 'Start | Import (kWh) | Export (kWh)' }];
+
+  expect(read({ meterChoices }).stop).toMatch(/^[^\n]*as export only, but it has two directions[^\n]*$/);
+});
+
+it('tells a member who names one of two swapped columns to name both', () => {
+  const { read } = start({ flat: writeFlows('Import (kWh),Export (kWh)', sun, night) });
+  const source = { file: 'e/flat.csv' };
+  const { stop } = read({ readings: undefined, members: [{ name: 'Flat', import: source }] });
+  expect(stop).toContain('give the member an "import" with the files of "Export (kWh)"');
+
+  const members = [{ name: 'Flat', import: source, export: source }];
+  const meterChoices = listEntries(stop).slice(0, 1);
+  expect(read({ readings: undefined, members, meterChoices })).toEqual({
+    stop: '',
+    energy: [[NIGHT_WH, SUN_WH]],
+  });
+});
+
+it('asks for a folder per member if only a number in the file name tells two meters apart', () => {
+  const names = ['Lastgang_2026-07-02', 'Lastgang_2026-07-02 (1)'];
+  const files = { [names[0]]: writeFlows('Import (kWh)', sun), [names[1]]: writeFlows('Import (kWh)', use) };
+  const { stop } = start(
+    files,
+    names.map((meter, i) => ({ name: `Flat ${i}`, meter })),
+  ).read();
+
+  expect(stop).toContain('into a folder of its own');
+  expect(stop).not.toContain('{');
+});
+
+it('gives a factor to one meter of a file, never two, and stops if they disagree', () => {
+  const readings = listReadings();
+  const headings = 'Flat 1 import reading (kWh),Flat 2 import reading (kWh)';
+  const file = writeRows(headings, (hour) => [readings[hour], readings[hour] + 7000].map(kwh), [0, 49]);
+  const { read } = start(
+    { all: file },
+    [1, 2].map((i) => ({ name: `Flat ${i}`, meter: `Flat ${i}` })),
+  );
+  const meterChoices = [{ meter: 'Flat 1', registerFactor: 20 }];
+  const withShared = (registerFactor) =>
+    read({ meterChoices, fileChoices: [{ files: '*', registerFactor }] });
+
+  expect(read({ meterChoices }).energy.flat()).toEqual([20 * USE_WH, 0, USE_WH, 0]);
+  expect(withShared({ 'Flat 1': 20, 'Flat 2': 3 }).energy.flat()).toEqual([20 * USE_WH, 0, 3 * USE_WH, 0]);
+  expect(() => withShared({ 'Flat 1': 40 })).toThrow('the factor 20, but its file has the factor 40');
+});
+
+it("keeps a lone register's factor for a download of another name", () => {
+  const readings = listReadings();
+  const write = (headings, toCells) => writeRows(headings, toCells, [0, 49]);
+  const read40 = (hour) => readings[hour] / 40_000;
+  const june = write('Import meter reading (kWh),Import (kW)', (hour) => [read40(hour), kwh(use(hour))]);
+  const [factor, power] = listEntries(start({ 'flat-june': june }).read().stop);
+
+  const { read } = start({ 'flat-july': write('Import meter reading (kWh)', read40) });
+  expect(read({ meterChoices: [factor] })).toEqual({ stop: '', energy: [[USE_WH, 0]] });
+  expect(power).toMatchObject({ meter: 'flat', importColumn: 'Import (kW)' });
+});
+
+it('reads a tariff that was empty when the other was chosen', () => {
+  const headings = 'Resteinspeisung HT (kWh),Resteinspeisung NT (kWh)';
+  const first = start({ flat: writeRows(headings, (hour) => `${kwh(sun(hour))},`, DAYS) });
+  const meterChoices = listEntries(first.read().stop);
+
+  const { read } = start({ flat: writeFlows(headings, sun, night) });
+  expect(read({ meterChoices })).toEqual({ stop: '', energy: [[0, SUN_WH + NIGHT_WH]] });
+});
+
+it('takes an import of Fluvius for one, even if it follows the sun', () => {
+  const at = (hour) => `0${1 + Math.floor(hour / 24)}-06-2026;${String(hour % 24).padStart(2, '0')}:00:00`;
+  const rows = range(0, 72).map(
+    (hour) =>
+      `${at(hour)};${at(hour + 1)};540000000000000001;Afname Dag;${kwh(sun(hour)).replace('.', ',')};kWh`,
+  );
+  const header = 'Van datum;Van tijdstip;Tot datum;Tot tijdstip;EAN;Register;Volume;Eenheid';
+  const { read } = start({ flat: [header, ...rows].join('\n') }, [
+    { name: 'Flat', meter: '540000000000000001' },
+  ]);
+
+  expect(read()).toEqual({ stop: '', energy: [[SUN_WH, 0]] });
+});
+
+it("lets a study and its variants follow the entries of a member's two meters", () => {
+  const files = { roof: writeFlows('Verbrauch in kWh', sun), flat: writeFlows('Verbrauch in kWh', use) };
+  const path = start(files, [{ name: 'Flat', meter: ['flat', 'roof'] }]).save({
+    meterChoices: [{ meter: 'roof', layout: 'Start | Verbrauch in kWh', direction: 'export' }],
+    variants: [{ name: 'Battery', changeMembers: [{ name: 'Flat', battery: { kwh: 5 } }] }],
+  });
+
+  for (const variant of [undefined, 'Battery']) {
+    const [{ series }] = loadVariant(path, variant).models;
+    expect(totalWh({ wh: series.loadWh }) - totalWh({ wh: series.pvWh })).toBe(USE_WH - SUN_WH);
+  }
+});

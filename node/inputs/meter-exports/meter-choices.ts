@@ -1,0 +1,146 @@
+/** What the user has said about one meter. Unlike a choice for files, it reaches no other meter in them. */
+import { resolve, sep } from 'node:path';
+import * as z from 'zod';
+import { isSameLayout } from '../tables/layout-name.ts';
+import { matchesFiles } from './choices.ts';
+import {
+  CHANNELS,
+  type Channel,
+  coverEachOther,
+  type FileSeries,
+  isDrawn,
+  type Origin,
+  periodOf,
+} from './series.ts';
+import { factorSchema, type ProfileSource, profileSourceSchema } from './source.ts';
+
+const METER_DIRECTIONS = ['import', 'export', 'both', 'swapped'] as const;
+export type MeterDirection = (typeof METER_DIRECTIONS)[number];
+
+const text = z.string().min(1);
+const { shape } = profileSourceSchema;
+const columnsOf = (flow: string) =>
+  shape.importColumn.describe(`Column that holds ${flow}; its other tariffs or phases are added`);
+
+export const meterChoiceSchema = z
+  .strictObject({
+    meter: text.describe('The member\'s "meter", or its name if it has none'),
+    layout: z
+      .union([text, z.array(text).min(1)])
+      .optional()
+      .describe('Limits the entry to files with these headings, and lets its direction overrule them'),
+    files: text.optional().describe('Limits the entry to files of this name; * stands for any text'),
+    direction: z
+      .enum(METER_DIRECTIONS)
+      .optional()
+      .describe('The only direction of the meter; with two, whether they are as read ("both") or swapped'),
+    registerFactor: factorSchema.optional().describe('Factor of a current transformer; default 1'),
+    replacedOn: z.iso
+      .date()
+      .optional()
+      .describe('Day on which the meter was replaced, so that its register may jump'),
+    registerDirection: shape.registerDirection,
+    checkTotals: shape.checkTotals.describe(
+      'False bills values that do not add up to their register or totals',
+    ),
+    unit: shape.unit.describe("Unit of this meter's values"),
+    importColumn: columnsOf('energy from the grid'),
+    exportColumn: columnsOf('energy to the grid'),
+    loadColumn: columnsOf('consumption'),
+    pvColumn: columnsOf('generation'),
+  })
+  .refine(({ direction, layout, files }) => layout || !direction || (direction !== 'swapped' && !files), {
+    message: 'swaps the directions, or gives one for some files, but names no layout',
+    params: { remedy: 'add "layout"' },
+  });
+
+export type MeterChoice = z.infer<typeof meterChoiceSchema>;
+
+/** The files of one meter, with the entries for that meter. */
+export type MeterSource = ProfileSource & {
+  readonly choices?: readonly MeterChoice[] | undefined;
+  /** The name by which a new entry could give the meter's one direction. */
+  readonly savedAs?: string | undefined;
+};
+
+type FileKey = Pick<Origin, 'path' | 'layout'>;
+
+export const appliesTo = ({ files, layout }: MeterChoice, file: FileKey): boolean =>
+  (files === undefined || matchesFiles(files, file.path)) &&
+  (layout === undefined || [layout].flat().some((own) => isSameLayout(own, file.layout)));
+
+/** The last entry that gives a file's direction. */
+export const findDirectionChoice = <T extends MeterChoice>(
+  choices: readonly T[],
+  file: FileKey,
+): T | undefined => choices.findLast((choice) => choice.direction !== undefined && appliesTo(choice, file));
+
+/** The direction that overrules a file's headings. Only an entry that names the layout has seen them. */
+export function findConfirmedDirection(
+  choices: readonly MeterChoice[],
+  file: FileKey,
+): MeterDirection | undefined {
+  const choice = findDirectionChoice(choices, file);
+  return choice?.layout === undefined ? undefined : choice.direction;
+}
+
+/** The entry for the files whose layout no entry names: the last that gives the meter a direction. */
+export const findUsualChoice = <T extends MeterChoice>(choices: readonly T[]): T | undefined =>
+  choices.findLast(({ direction }) => direction !== undefined);
+
+export const COLUMN_KEYS = CHANNELS.map((channel) => `${channel}Column` as const);
+
+export const isOneWay = (direction: MeterDirection | undefined): direction is 'import' | 'export' =>
+  direction === 'import' || direction === 'export';
+
+type Channels = Partial<Record<Channel, { readonly byFile: readonly FileSeries[] }>>;
+
+/** The period of each direction in each file. */
+export const listFileFlows = (meters: readonly { readonly channels: Channels }[]) =>
+  meters.flatMap(({ channels }) =>
+    CHANNELS.flatMap((channel) =>
+      (channels[channel]?.byFile ?? []).map(({ series, origin }) => ({
+        ...periodOf(series),
+        path: origin!.path,
+        layout: origin!.layout,
+        isDraw: isDrawn(channel),
+      })),
+    ),
+  );
+
+/**
+ * Gives each direction for single files, because only all of a meter's files show whether it has two. One download of a
+ * pair is never turned without the other. `flows` are as the files state them.
+ */
+export function bindToFiles(
+  choices: readonly MeterChoice[],
+  flows: ReturnType<typeof listFileFlows>,
+): MeterChoice[] {
+  const options = choices.flatMap(({ direction: _, ...choice }) =>
+    Object.keys(choice).some((key) => !['meter', 'layout', 'files'].includes(key)) ? choice : [],
+  );
+
+  const directions = flows.flatMap((flow): MeterChoice[] => {
+    const given = findConfirmedDirection(choices, flow);
+    if (given === undefined) return [];
+
+    const partners = flows.filter((other) => other.isDraw !== flow.isDraw && coverEachOther(flow, other));
+    if (isOneWay(given) && partners.length > 0) return [];
+    if (given === 'swapped' && partners.some((other) => findConfirmedDirection(choices, other) !== given))
+      return [];
+
+    // A file with one direction may have it from its name, which a reader does not see.
+    const isAlone = flows.every(({ path, isDraw }) => path !== flow.path || isDraw === flow.isDraw);
+    const own = flow.isDraw === (given === 'both') ? 'import' : 'export';
+    const direction = isAlone && !isOneWay(given) ? own : given;
+    return [
+      {
+        meter: choices[0]!.meter,
+        files: resolve(flow.path).replaceAll(sep, '/'),
+        layout: flow.layout,
+        direction,
+      },
+    ];
+  });
+  return [...options, ...directions];
+}

@@ -1,0 +1,126 @@
+/** Signs that a meter's headings name the wrong direction, and the entries that settle it. */
+import { listAnswers, type SavedMeter } from '../../inputs/community/file/saved-meters.ts';
+import { followsSun } from '../../inputs/meter-exports/daylight.ts';
+import {
+  findDirectionChoice,
+  findUsualChoice,
+  isOneWay,
+  type MeterDirection,
+} from '../../inputs/meter-exports/meter-choices.ts';
+import {
+  type Channel,
+  type FileSeries,
+  isDrawn,
+  type Period,
+  type Series,
+  sliceSeries,
+} from '../../inputs/meter-exports/series.ts';
+import { listOf } from '../../inputs/tables/table.ts';
+import { DAY_MS, HOUR_MS } from '../../platform/util/time.ts';
+import { type Fault, formatEntry, nameLayouts, selectFiles } from './meter-entries.ts';
+import { measureIn } from './spans.ts';
+
+export interface DirectedFlow {
+  /** Such as "import of meter 123". */
+  readonly name: string;
+  readonly channel: Channel;
+  readonly series: Series;
+  readonly byFile: readonly FileSeries[];
+  readonly span: Period;
+  readonly saved: SavedMeter;
+  /** The meter's flows in the other direction. */
+  readonly opposite: readonly Pick<DirectedFlow, 'series' | 'byFile'>[];
+}
+
+const listOppositeFiles = ({ opposite, span }: DirectedFlow): FileSeries[] =>
+  opposite.flatMap(({ byFile }) => selectFiles(byFile, span));
+
+/** Also those that the member's named sources leave unread. */
+const listOppositeColumns = (flow: DirectedFlow): string[] => [
+  ...new Set([
+    ...selectFiles(flow.byFile, flow.span).flatMap(({ origin }) => origin!.opposite),
+    ...listOppositeFiles(flow).flatMap(({ origin }) => origin!.columns),
+  ]),
+];
+
+function offerOneDirection({ channel, byFile, span, saved }: DirectedFlow, file: FileSeries): string {
+  // All files of a named source change their direction together.
+  const layout = nameLayouts(saved.isNamed ? byFile : selectFiles(byFile, span));
+  const offer = (direction: 'import' | 'export') => {
+    const isRenamed = saved.isNamed && isDrawn(channel) !== isDrawn(direction);
+    const renaming = isRenamed ? `, and rename the member's "${channel}" to "${direction}"` : '';
+    return `append ${formatEntry(saved, file, { layout, direction })} to "meterChoices"${renaming}`;
+  };
+  return `if it is fed in, ${offer('export')}. If it is drawn from the grid, ${offer('import')}`;
+}
+
+function offerTwoDirections(flow: DirectedFlow, file: FileSeries): string {
+  const { channel, byFile, span, saved, opposite } = flow;
+  const all = [...byFile, ...opposite.flatMap((other) => other.byFile)];
+  const layout = nameLayouts(saved.isNamed ? all : selectFiles(all, span));
+  const offer = (direction: MeterDirection) =>
+    `append ${formatEntry(saved, undefined, { layout, direction })} to "meterChoices"`;
+
+  const own = listOf([file.origin!.columns].flat());
+  const other = listOf(listOppositeColumns(flow));
+  const [draw, feed] = isDrawn(channel) ? [own, other] : [other, own];
+  const nameSources = (imported: string, exported: string) =>
+    `, and give the member an "import" with the files of ${imported}, and an "export" with those of ${exported}`;
+
+  const swapping = saved.isNamed ? nameSources(feed, draw) : '';
+  const completing = saved.isNamed && opposite.length === 0 ? nameSources(draw, feed) : '';
+  const question =
+    own === other ? `the signs of ${own} are reversed` : `${draw} is fed in and ${feed} is drawn`;
+  return `if ${question}, ${offer('swapped')}${swapping}. If the headings are right, ${offer('both')}${completing}`;
+}
+
+const offerDirections = (flow: DirectedFlow, file: FileSeries): string =>
+  listOppositeColumns(flow).length > 0 ? offerTwoDirections(flow, file) : offerOneDirection(flow, file);
+
+/** A roof that is billed as consumption owes what it should earn. Only the user can tell it from a pool's pump. */
+export function describeSolarDraw(flow: DirectedFlow, timeZone: string): Fault | undefined {
+  const { name, channel, series, byFile, span } = flow;
+  const file = selectFiles(byFile, span).find(({ origin }) => !origin!.isChosen && origin!.isSolar !== false);
+  if (file === undefined || !isDrawn(channel)) return undefined;
+
+  const billed = sliceSeries(series, span)!;
+  const hasWholeDay = billed.endMs.at(-1)! - billed.startMs[0]! >= DAY_MS - HOUR_MS;
+  const isSolar =
+    file.origin!.isSolar || (hasWholeDay && followsSun({ ...billed, values: billed.wh }, timeZone));
+  if (!isSolar) return undefined;
+
+  const problem = `the ${name} is zero at night and peaks around noon, like solar generation`;
+  return { problem, remedy: offerDirections(flow, file) };
+}
+
+/** A saved direction that the headings contradict, and that may not overrule them. */
+export function describeContradiction(flow: DirectedFlow): Fault | undefined {
+  const { name, channel, series, byFile, span, saved, opposite } = flow;
+  const answers = listAnswers(saved);
+  if (answers.length === 0) return undefined;
+
+  const isTwoWay = listOppositeColumns(flow).length > 0;
+  const hasAllEnergy =
+    measureIn(series, span).wh > 0 && opposite.every((other) => measureIn(other.series, span).wh === 0);
+
+  for (const file of selectFiles(byFile, span).filter(({ origin }) => !origin!.isChosen)) {
+    const own = findDirectionChoice(answers, file.origin!);
+    const answer = own?.layout === undefined ? findUsualChoice(answers) : own;
+    if (answer === undefined || !isOneWay(answer.direction)) continue;
+
+    const list = saved.choices.includes(answer) ? 'meterChoices' : 'meterDirections';
+    const entry = `"${list}" lists "${saved.id}" as ${answer.direction}`;
+    const remedy = offerDirections(flow, file);
+
+    // The meter's other flow would repeat this message.
+    if (isTwoWay && own?.layout !== undefined) {
+      const isFirst = isDrawn(channel) || listOppositeFiles(flow).length === 0;
+      return isFirst ? { problem: `${entry} only, but it has two directions`, remedy } : undefined;
+    }
+
+    if (!hasAllEnergy || isDrawn(channel) === isDrawn(answer.direction)) continue;
+    const pairing = isTwoWay ? '' : '. If the meter has both directions, add the download of the other';
+    return { problem: `${file.origin!.path} holds the ${name}, but ${entry}`, remedy: remedy + pairing };
+  }
+  return undefined;
+}
