@@ -39,7 +39,7 @@ function createNoPredictionError(message: string): Error {
   return notFound(
     'PREDICTION',
     message,
-    "predictions are issued after each settled step for the community and each active member; market_getStep shows a step's phase",
+    "predictions are issued after each settled step, for the community and each active member; see a step's phase with: wattmesh market step",
   );
 }
 

@@ -1,7 +1,7 @@
 /** `wattmesh audit`. */
 import type { Argv } from 'yargs';
 import { priceText, timeText } from '../../../outputs/reports/format.ts';
-import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { fieldLines, listLines } from '../../../outputs/reports/terminal/table.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
 import { declareGroup } from '../../command-tree.ts';
@@ -25,7 +25,7 @@ function listCommand(y: Argv): Argv {
       const page = await client.call('audit_list', { toStep: args.to, limit: args.limit });
       const { timeZone } = await nodeLocale(client);
       printResult(args.json, page, () => [
-        ...tableLines(
+        ...listLines(
           ['>STEP', `FROM (${timeZone})`, '>COST', '>PREDICTED', '>FOR', '>N', '>BLOCK', 'INPUTS', ''],
           page.items.map((item) => [
             String(item.issuedStep),
@@ -38,6 +38,9 @@ function listCommand(y: Argv): Argv {
             item.inputsRoot.slice(0, 16),
             item.final ? 'final' : '',
           ]),
+          args.to === undefined
+            ? 'no predictions yet: the first is issued when a step is settled'
+            : `no predictions are stored up to step ${args.to}`,
         ),
         ...(page.nextToStep === null ? [] : [`more: --to ${page.nextToStep}`]),
       ]);

@@ -37,7 +37,7 @@ it('prints the tip and the final block', async () => {
 
   const stalled = { finality: { reached: false, quorum: 7 }, safeMode: 'deep fork' };
   expect((await ask('chain info', { chain_getInfo: stalled })).out).toMatch(
-    /no quorum: fewer than 7 miners.*deep fork/s,
+    /waiting for blocks from 7 different miners.*deep fork/s,
   );
 });
 

@@ -10,7 +10,7 @@ import { connectToNode, listHomeNames } from '../../connect.ts';
 import { withNodeOptions } from '../../options.ts';
 import { printJson, printLine } from '../../output.ts';
 import { warningLines } from '../../warning-lines.ts';
-import { describeFinality } from './finality.ts';
+import { describeFinality, describePhase } from './finality.ts';
 
 function describeLosses({ reorgs, maxReorgDepth, staleBlocks, ended }: Result<'chain_getInfo'>): string {
   const stale = `stale blocks ${staleBlocks}`;
@@ -52,11 +52,11 @@ export function infoCommand(y: Argv): Argv {
         ['time', timeText(info.timestampMs)],
         ['state root', info.stateRoot],
         ['final', `${info.finalHeight} ${info.finalHash}`],
-        ['finality', describeFinality(info)],
+        ['finality', describeFinality(info, warnings)],
         ['sync', sync?.detail ?? null],
         ['block interval', info.meanBlockMs === null ? null : `${info.meanBlockMs} ms on average`],
         ['leading zeros', info.leadingZeros],
-        ['step', `${info.step} ${info.phase}`],
+        ['step', describePhase(info)],
         ['reorganisations', describeLosses(info)],
         ['safe mode', info.safeMode ?? 'no'],
       ]);

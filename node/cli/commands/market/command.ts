@@ -2,12 +2,13 @@
 
 import type { Argv } from 'yargs';
 import { formatParty, formatTradeKind } from '../../../chain/protocol/display-terms.ts';
+import type { RpcClient } from '../../../daemon/rpc/client.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { TRADE_KIND_NAMES } from '../../../daemon/rpc/schema/shared.ts';
 import { tierFields } from '../../../outputs/reports/figures.ts';
 import { kwhText, priceText, timeText } from '../../../outputs/reports/format.ts';
 import { outcomeFields } from '../../../outputs/reports/statement/outcome.ts';
-import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { fieldLines, listLines } from '../../../outputs/reports/terminal/table.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { connectToNode, listHomeNames, nodeLocale } from '../../connect.ts';
 import { noteFutureStep } from '../../covered-steps.ts';
@@ -36,6 +37,7 @@ function stepCommand(y: Argv): Argv {
     async (args) => {
       const { client } = await connectToNode(args);
       const step = await client.call('market_getStep', { step: args.step });
+      const wholesale = step.wholesaleMicroEurPerKwh;
       const prices = step.zonePrices.map(
         (zone) => `zone ${zone.zone}: ${priceText(zone.priceMicroEurPerKwh)}`,
       );
@@ -47,7 +49,7 @@ function stepCommand(y: Argv): Argv {
           ...outcomeFields(step.outcome, currency),
           ['orders', step.orders],
           ['trades', step.trades],
-          ['wholesale', `${priceText(step.wholesaleMicroEurPerKwh)} EUR/kWh`],
+          ['wholesale', wholesale === null ? null : `${priceText(wholesale)} EUR/kWh`],
           ['local prices', prices.length === 0 ? null : `${prices.join(', ')} ${currency}/kWh`],
           ...tierFields(step, currency),
           ['net import', step.feederCheck === null ? null : feederText(step.feederCheck)],
@@ -81,14 +83,39 @@ function bookCommand(y: Argv): Argv {
       const { currency } = await nodeLocale(client);
       printResult(args.json, book, () => [
         `step ${book.step}`,
-        ...tableLines(
+        ...listLines(
           ['SIDE', `>${currency}/kWh`, '>kWh', '>ORDERS'],
           [...rows('sell', [...book.asks].reverse()), ...rows('buy', book.bids)],
+          book.unavailable === undefined
+            ? 'no orders for this step are in a block'
+            : 'its orders are unknown',
         ),
       ]);
       if (book.asks.length + book.bids.length === 0) await noteFutureStep(client, args.step);
     },
   );
+}
+
+interface TradeFilter {
+  step: number | undefined;
+  kind: string | undefined;
+  member: string | undefined;
+  cursor: string | undefined;
+}
+
+async function explainNoTrades(
+  client: RpcClient,
+  filter: TradeFilter,
+  nextCursor: string | null,
+): Promise<string> {
+  if (nextCursor !== null) return 'no trades on this page';
+  if (filter.cursor !== undefined) return 'no further trades';
+
+  const { step } = await client.call('chain_getInfo');
+  if (step < 0) return 'no trades yet: step 0 has not begun';
+  return (filter.step ?? filter.kind ?? filter.member) === undefined
+    ? 'no trades yet'
+    : 'no trades match these options';
 }
 
 function tradesCommand(y: Argv): Argv {
@@ -110,8 +137,9 @@ function tradesCommand(y: Argv): Argv {
       const page = await client.call('market_listTrades', { limit, step, kind, member, cursor });
       const { currency } = await nodeLocale(client);
       const homes = await listHomeNames(client);
+      const whyEmpty = page.items.length === 0 ? await explainNoTrades(client, args, page.nextCursor) : '';
       printResult(args.json, page, () => [
-        ...tableLines(
+        ...listLines(
           ['~TRADE', '>STEP', 'KIND', 'SELLER', 'BUYER', '>kWh', `>${currency}/kWh`, '>BLOCK', ''],
           page.items.map((trade) => [
             trade.id,
@@ -124,6 +152,7 @@ function tradesCommand(y: Argv): Argv {
             String(trade.blockHeight),
             trade.final ? 'final' : '',
           ]),
+          whyEmpty,
         ),
         ...(page.nextCursor === null ? [] : [`more: --cursor ${page.nextCursor}`]),
       ]);

@@ -13,7 +13,13 @@ import { type NodeOptions, requiredString, withNodeOptions } from '../../options
 import { printResult } from '../../output.ts';
 
 /** Each row starts with a peer id. On a testnet, the peer's name comes before it. */
-function peerLines(homes: readonly HomeNames[], head: string[], rows: string[][]): string[] {
+function peerLines(
+  homes: readonly HomeNames[],
+  head: string[],
+  rows: string[][],
+  whyEmpty: string,
+): string[] {
+  if (rows.length === 0) return [whyEmpty];
   if (homes.length === 0) return tableLines(head, rows);
 
   const findName = (id: string) => (homes.some(({ peerId }) => peerId === id) ? displayName(homes, id) : '-');
@@ -44,12 +50,21 @@ async function listPeers(args: NodeOptions & { banned: boolean }): Promise<void>
   if (args.banned) {
     const bans = await client.call('net_bans');
     const rows = bans.map(({ peerId, reason, untilMs }) => [peerId, describeEnd(untilMs), reason]);
-    return printResult(args.json, bans, () => peerLines(homes, ['PEER', 'UNTIL', 'REASON'], rows));
+    return printResult(args.json, bans, () =>
+      peerLines(homes, ['PEER', 'UNTIL', 'REASON'], rows, 'no peers are banned'),
+    );
   }
 
   const peers = await client.call('net_peers');
   const head = ['PEER', 'ADDRESS', 'DIRECTION', '>SCORE', '>RTT ms', '>RTT AGE', 'MESH'];
-  printResult(args.json, peers, () => peerLines(homes, head, peers.map(formatPeerRow)));
+  printResult(args.json, peers, () =>
+    peerLines(
+      homes,
+      head,
+      peers.map(formatPeerRow),
+      'no peers are connected; for the cause, see: wattmesh status',
+    ),
+  );
 }
 
 const connectToOwnNode = (args: NodeOptions) => connectToNode(args, { ownByDefault: true });

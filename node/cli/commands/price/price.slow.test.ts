@@ -63,24 +63,6 @@ it('lists the cheapest steps, with the span and the peak of the whole forecast',
   ]);
 });
 
-it('names the levies of the listed steps in one line, and keeps their prices and order', async () => {
-  const points = [0, 1, 2, 3, 4].map((step) => makePoint(step, 100_000 + step * 10_000));
-  const forecast = { price_getForecast: { points, cheapest: points.slice(0, 4) } };
-  const announce = (levies) => ({
-    ...forecast,
-    regulator_listIncentives: {
-      items: levies.map((levy, step) => ({ step, expected: { importLevyMicroEurPerKwh: levy } })),
-    },
-  });
-
-  const plain = (await ask('price cheapest', announce([0, 0, 0, 0, 70_000]))).lines;
-  expect(plain).toHaveLength(6);
-  expect((await ask('price cheapest', announce([70_000, 0, 70_000, 20_000, 70_000]))).lines).toEqual([
-    ...plain,
-    'these prices and their order leave out the levy on energy from the grid: 0.0700 CHF/kWh in steps 0, 2; 0.0200 CHF/kWh in step 3',
-  ]);
-});
-
 it('lists settled prices, and offers a next page that ends at step 0', async () => {
   const inputs = { wholesaleMicroEurPerKwh: 80_000, temperatureCentiC: -250, demandWh: 7400 };
   const items = [

@@ -5,7 +5,7 @@ import { ACTION_KINDS } from '../../../chain/protocol/action-kinds.ts';
 import { currencyOf, DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { moneyText } from '../../../outputs/reports/format.ts';
-import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { fieldLines, listLines } from '../../../outputs/reports/terminal/table.ts';
 import { calendarText } from '../../../platform/time/local-time.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { connectToNode } from '../../connect.ts';
@@ -70,7 +70,7 @@ function registrationsCommand(y: Argv): Argv {
     async (args) => {
       const list = await (await connectToNode(args)).client.call('regulator_listRegistrations');
       printResult(args.json, list, () =>
-        tableLines(
+        listLines(
           [
             'REGISTRATION',
             '>ZONE',
@@ -93,6 +93,7 @@ function registrationsCommand(y: Argv): Argv {
             String(household.untilStep),
             moneyText(household.creditLimitNanoEur),
           ]),
+          'no registrations are waiting for admission',
         ),
       );
     },
@@ -120,7 +121,7 @@ function actionsCommand(y: Argv): Argv {
           ({ kind, member, fromStep, action }) =>
             `scheduled for step ${fromStep}: ${kind}${member === null ? '' : ` of ${member}`}${action === null ? '' : ` (${action})`}`,
         ),
-        ...tableLines(
+        ...listLines(
           ['ACTION', 'KIND', 'MEMBER', '>FROM', '>UNTIL', '>BLOCK', '>AMOUNT', ''],
           page.items.map((row) => [
             row.action ?? '-',
@@ -132,6 +133,7 @@ function actionsCommand(y: Argv): Argv {
             row.posting === undefined ? '-' : moneyText(row.posting.amountNanoEur),
             row.final ? 'final' : '',
           ]),
+          'no actions of the regulator were found',
         ),
         ...(page.nextCursor === null ? [] : [`more: --cursor ${page.nextCursor}`]),
       ]);

@@ -1,4 +1,5 @@
 /** `wattmesh top`: polls a node and redraws the community's status in place. */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import { createScreen } from '../../../../testnet/launcher/view.ts';
 import type { RpcClient } from '../../../daemon/rpc/client.ts';
@@ -10,6 +11,7 @@ import { withInterrupt } from '../../interrupt.ts';
 import { printJson, printLine } from '../../output.ts';
 import { formatSelection } from '../../selection.ts';
 import { findNode } from '../../target.ts';
+import { readAnnouncedLevies } from '../price/levies.ts';
 import { listenForQuit } from './keys.ts';
 import { type TopData, topLines } from './view.ts';
 
@@ -69,11 +71,15 @@ export async function top(args: TopOptions & Parameters<typeof findNode>[0]): Pr
 
   const colors = colorsOf(process.stdout);
   const render = async (): Promise<string[]> => {
-    const [data, health] = await Promise.all([readTop(client), client.call('node_health')]);
+    const [data, health, levies] = await Promise.all([
+      readTop(client),
+      client.call('node_health'),
+      readAnnouncedLevies(client),
+    ]);
     const homes = await listHomeNames(client);
 
     // The screen leaves the last column free.
-    return topLines({ ...data, homes, health }, colors, terminalWidth() - 1);
+    return topLines({ ...data, homes, health, levies }, colors, terminalWidth() - 1);
   };
 
   if (args.once || process.stdout.isTTY !== true) {

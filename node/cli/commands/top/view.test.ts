@@ -104,11 +104,11 @@ describe('the live text view', () => {
     expect(flowLines(idle, plain).join('')).not.toContain('█');
   });
 
-  it('reports stalled finality, and why a node is waiting', () => {
+  it('says what finality and the node are waiting for', () => {
     const chain = sample('chain_getInfo');
     const stuck = { ...chain, safeMode: 'a deep branch', finality: { ...chain.finality, reached: false } };
     const text = topLines(data({ chain: stuck }), plain).join('\n');
-    expect(text).toContain('no quorum');
+    expect(text).toContain('waiting for blocks from');
     expect(text).toContain('safe mode: a deep branch');
   });
 

@@ -8,7 +8,8 @@ import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { kwhText, moneyText, priceText, smallAmountText } from '../../../outputs/reports/format.ts';
 import { wrapText } from '../../../outputs/reports/terminal/paragraph.ts';
 import { shareText } from '../../../platform/util/text.ts';
-import { describeFinality } from '../chain/finality.ts';
+import { describeFinality, describePhase } from '../chain/finality.ts';
+import type { Levies } from '../price/levies.ts';
 
 export type Colors = ReturnType<typeof pc.createColors>;
 
@@ -24,6 +25,7 @@ export interface TopData {
   readonly peers: number;
   readonly currency?: string;
   readonly homes?: readonly HomeNames[];
+  readonly levies?: Levies;
   readonly health?: Result<'node_health'>;
   /** What `price now` shows; null before the first step is settled. */
   readonly price: Result<'price_getCurrent'>['now'] | null;
@@ -102,12 +104,15 @@ function tradeLines({ chain, trades, homes = [] }: TopData, colors: Colors, curr
 }
 
 /** The chain's predicted price per kWh for the step in delivery and the next. */
-function priceWords({ chain, price, forecast }: TopData, currency: string): string {
+function priceWords({ chain, price, forecast, levies }: TopData, currency: string): string {
   if (price === null) return 'price not predicted yet';
 
   const next = chain.ended ? undefined : forecast.find(({ step }) => step === price.step + 1);
-  const nextText = next === undefined ? '' : `, next ${priceText(next.priceMicroEurPerKwh)}`;
-  return `price now ${priceText(price.priceMicroEurPerKwh)}${nextText} ${currency}/kWh`;
+  const describe = ({ step, priceMicroEurPerKwh }: typeof price): string => {
+    const levy = levies?.get(step);
+    return `${priceText(priceMicroEurPerKwh)}${levy === undefined ? '' : ` + ${priceText(levy)} levy`}`;
+  };
+  return `price now ${describe(price)}${next === undefined ? '' : `, next ${describe(next)}`} ${currency}/kWh`;
 }
 
 /** One saving, with its baseline: that of a finished run's summary, or else the metered one. */
@@ -133,7 +138,7 @@ function describeHealth({ chain, health }: TopData, colors: Colors): string[] {
   const isSafeModeUnsaid = chain.safeMode !== null && sync?.cause !== 'safe-mode';
 
   return [
-    `final block ${chain.finalHeight}, ${describeFinality(chain)}${sync ? `; ${sync.detail}` : ''}`,
+    `final block ${chain.finalHeight}, ${describeFinality(chain, warnings)}${sync ? `; ${sync.detail}` : ''}`,
     ...(isSafeModeUnsaid ? [colors.red(`safe mode: ${chain.safeMode}`)] : []),
     ...warnings.map(({ code, message }) => `${colors.yellow('warning:')} ${message} (${code})`),
     ...(warnings.length > 0 || sync?.remedy ? [colors.dim('what to do: wattmesh status')] : []),
@@ -149,7 +154,7 @@ function headLines(data: TopData, colors: Colors, currency: string): string[] {
   const residual = `${kpis.residualWh} Wh, ${kpis.balances.residualNanoEur} nano${currency}`;
 
   return [
-    `${colors.bold(chain.chainName)}  step ${chain.step} ${chain.phase}  height ${chain.height}  ${chain.ended ? 'ended' : `peers ${peers}`}`,
+    `${colors.bold(chain.chainName)}  step ${describePhase(chain)}  height ${chain.height}  ${chain.ended ? 'ended' : `peers ${peers}`}`,
     ...describeHealth(data, colors),
     ...describeSaving(data, currency),
     `local share ${share}  ${priceWords(data, currency)}`,

@@ -116,6 +116,15 @@ export function tableLines(
   ]);
 }
 
+/** A table, or the sentence that says why it has no rows. */
+export function listLines(
+  titles: readonly string[],
+  rows: readonly (readonly string[])[],
+  whyEmpty: string,
+): string[] {
+  return rows.length === 0 ? [whyEmpty] : tableLines(titles, rows);
+}
+
 /** Aligned `name  value` lines. A value wraps in its column, or moves below its name if a word needs the room. */
 export function fieldLines(
   fields: readonly (readonly [string, string | number | null])[],
