@@ -246,7 +246,12 @@ it('continues books that were kept from files, and clears the ledger to their ba
     { number: '2027-00005', receivedKwh: 2, total: 0.44, amountDue: 0.44 },
   ]);
   const cosign = () => billing(1, 'cosign', at('billing/2027-10-clearing.tx'), community());
+  const previewOctober = async () => (await billing(1, 'preview', '--month=2027-10')).out;
+  expect(await previewOctober()).toContain('2027-10 is final on the chain. An invoice may differ');
   expect(await cosign()).toMatchObject({ code: 0, err: expect.stringContaining('p-0001: payout of 0.76') });
+  expect(await previewOctober()).toMatch(
+    /p-0000 +-0\.37\np-0001 +0\.44\np-0002 +0\.44\ntotal +0\.51\n.*is final and invoiced/s,
+  );
   expect(balances()).toEqual([1.46, -1.2, -0.44]);
   expect([await savingAt(0), await savingAt(1)]).toEqual([16, 16]);
   expect((await close()).err).toContain('The ledger agrees');

@@ -1,4 +1,5 @@
 /** `wattmesh billing preview|close`. */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
@@ -13,7 +14,10 @@ import {
 import {
   type Bill,
   type BilledMonth,
+  explainMissingInvoice,
   groupCents,
+  isInvoiced,
+  type MonthReading,
   readBills,
 } from '../../../outputs/billing/statements/bills.ts';
 import {
@@ -24,6 +28,7 @@ import {
   dueText,
 } from '../../../outputs/billing/statements/wording.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { sumBy } from '../../../platform/util/sums.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { listHomeNames } from '../../connect.ts';
 import type { NodeOptions } from '../../options.ts';
@@ -89,19 +94,52 @@ function billLines({ bills: [bill], currency }: BilledMonth): string[] {
   ];
 }
 
+/** The statements' amounts no longer apply, so only the invoices' totals are listed. */
+function invoicedLines({ bills }: BilledMonth, invoicedCents: MonthReading['invoicedCents']): string[] {
+  const rows = bills.map(({ member, displayName, name }) => {
+    const cents = invoicedCents[member];
+    return [
+      displayName ?? member,
+      name,
+      cents == null ? '-' : centsText(cents),
+      explainMissingInvoice(cents),
+    ];
+  });
+  const total = sumBy(Object.values(invoicedCents), (cents) => cents ?? 0);
+
+  return [
+    ...tableLines(['MEMBER', 'NAME', '>INVOICED', ''], [...rows, ['total', '', centsText(total), '']]),
+    'A negative amount is owed to the member.',
+  ];
+}
+
+function previewLines(reading: MonthReading, isOneMember: boolean): string[] {
+  const { billed, paidSinceCents, invoicedCents } = reading;
+  if (isInvoiced(reading)) {
+    return [
+      ...invoicedLines(billed, invoicedCents),
+      `${billed.month} is final and invoiced. The invoices have the items, and the books what is still open.`,
+    ];
+  }
+
+  return [
+    ...(isOneMember ? billLines(billed) : summaryLines(billed, paidSinceCents)),
+    billed.isComplete
+      ? `${billed.month} is final on the chain. An invoice may differ, because it can use the grid operator's readings.`
+      : `${billed.month} is not complete: these amounts may change.`,
+  ];
+}
+
 export async function preview(args: Options): Promise<void> {
   const { client, dataDir } = await findBillingNode(args);
   const register = findRegister(args.register, dataDir);
   const period = await client.call('billing_getPeriod', { month: args.month });
-  const { billed, paidSinceCents } = await readBills(client, period, args.member);
+  const { billed, ...byMember } = await readBills(client, period, args.member);
   const named = withNames(billed, register, await listHomeNames(client));
   const folder = args.out === undefined ? null : writeDrafts(args.out, named);
-  printResult(args.json, { ...named, paidSinceCents, folder }, () => [
+  printResult(args.json, { ...named, ...byMember, folder }, () => [
     `Preview: ${heading(named)}`,
-    ...(args.member === undefined ? summaryLines(named, paidSinceCents) : billLines(named)),
-    named.isComplete
-      ? `${named.month} is final.`
-      : `${named.month} is not complete: these amounts may change.`,
+    ...previewLines({ billed: named, ...byMember }, args.member !== undefined),
     ...(folder === null ? [] : [`Drafts are in ${folder}`]),
   ]);
 }

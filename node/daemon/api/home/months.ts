@@ -1,7 +1,6 @@
 /** A member's monthly savings and invoiced amounts, and its outstanding balance. */
 
 import {
-  type Booked,
   createHasher,
   listCorrections,
   overlaps,
@@ -10,6 +9,7 @@ import {
   settledIn,
   sumBooked,
 } from '../../../chain/accounting/corrections.ts';
+import { computeCharge, findInvoiced, isCleared, type Ledger } from '../../../chain/accounting/invoiced.ts';
 import { buildPostingLines, type Line } from '../../../chain/accounting/statement-lines.ts';
 import { calendarMs } from '../../../chain/market/windows.ts';
 import { accountName, FUND } from '../../../chain/protocol/accounts.ts';
@@ -28,7 +28,6 @@ import { limitToRun, type Queries } from '../queries.ts';
 
 /** The current month and the twelve before it. */
 const MAX_MONTHS = 13;
-const CENT_NANO_EUR = 10_000_000n;
 
 export interface Subject {
   readonly queries: Queries;
@@ -43,12 +42,6 @@ export interface Subject {
 export interface MonthSpan extends Span {
   readonly month: string;
   readonly isWhole: boolean;
-}
-
-interface Ledger {
-  /** Payments, payouts and corrections. */
-  readonly postings: readonly Line[];
-  readonly corrections: readonly Booked[];
 }
 
 /** Lists the latest months that have stored and settled steps, newest first. */
@@ -83,23 +76,6 @@ async function readLedger({ queries, view, member }: Subject, fromStep: number):
   return { postings, corrections: listCorrections({ hashOf }, { member: accountName(member), postings }) };
 }
 
-/** The ledger's charge for a span: its own lines plus its corrections, whenever they were booked. */
-function computeCharge({ postings, corrections }: Ledger, span: Span, linesNanoEur: bigint): bigint {
-  const booked = postings.filter(({ step }) => step >= span.fromStep && step < span.untilStep);
-  const parts = corrections.filter((entry) => overlaps(entry, span)).map((entry) => partIn(entry, span));
-  return sumBooked(booked) - linesNanoEur - sumBooked(parts);
-}
-
-const isCleared = ({ corrections }: Ledger, span: Span): boolean =>
-  corrections.some((entry) => entry.purpose === 'clearing' && overlaps(entry, span));
-
-/**
- * Whether a month's charge has been invoiced. Its clearing leaves whole cents, so any other amount is a revised
- * settlement that awaits its invoice.
- */
-const isInvoiced = (ledger: Ledger, span: MonthSpan, chargedNanoEur: bigint): boolean =>
-  span.isWhole && isCleared(ledger, span) && chargedNanoEur % CENT_NANO_EUR === 0n;
-
 function chooseSaving(
   ledger: Ledger,
   span: MonthSpan,
@@ -129,7 +105,7 @@ async function readMonth(subject: Subject, ledger: Ledger, span: MonthSpan): Pro
   if (outcome.members === 0) return null;
 
   const finals = readFinalSavings(dataFolder(queries.access.dataDir).billing, span.month);
-  const charged = computeCharge(ledger, span, amountOf(sums, member));
+  const invoiced = span.isWhole ? findInvoiced(ledger, span, amountOf(sums, member)) : null;
   const saving = chooseSaving(ledger, span, outcome, finals[accountName(member)]);
 
   // A substituted reading can be 0, which must not be shown as a measurement.
@@ -143,7 +119,7 @@ async function readMonth(subject: Subject, ledger: Ledger, span: MonthSpan): Pro
     untilMs: calendarMs(genesis, span.untilStep),
     saving: isUnread && saving.basis === 'provisional' ? { basis: 'no-readings' } : saving,
     hasEstimates: outcome.estimatedReadings > 0,
-    invoicedNanoEur: isInvoiced(ledger, span, charged) ? String(charged) : null,
+    invoicedNanoEur: invoiced === null ? null : String(invoiced),
   };
 }
 
@@ -159,7 +135,7 @@ async function sumRevisions(
 
   const sums = combineSums(await sumsBefore(span.untilStep), await sumsBefore(span.fromStep), -1);
   // An invoice that equals the ledger's charge books no further clearing.
-  if (isInvoiced(ledger, span, computeCharge(ledger, span, amountOf(sums, member)))) return 0n;
+  if (span.isWhole && findInvoiced(ledger, span, amountOf(sums, member)) !== null) return 0n;
   return -sumBooked(revisions.map((entry) => partIn(entry, span)));
 }
 

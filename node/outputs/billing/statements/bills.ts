@@ -1,6 +1,7 @@
 /** A month's bills in whole cents. Also runs in the browser. */
 
 import { createHasher, listCorrections } from '../../../chain/accounting/corrections.ts';
+import { findInvoiced, isCleared, type Ledger } from '../../../chain/accounting/invoiced.ts';
 import { withKwh } from '../../reports/format.ts';
 import { kindText, type Line } from '../../reports/statement/rows.ts';
 import { type Activity, balancesOf, type Caller, readActivity } from '../activity.ts';
@@ -174,20 +175,45 @@ export interface BilledMonth extends Period {
 export const groupCents = (bill: Bill, group: Group): number =>
   sumCents(bill.lines.filter((line) => line.group === group));
 
-/**
- * Bills every account that was metered, changed or has a balance. `paidSinceCents`: payments less payouts booked after
- * the period, by member. Throws BILLING_NOT_FINAL.
- */
-export async function readBills(
-  client: Caller,
+export interface MonthReading {
+  billed: BilledMonth;
+  /** Payments less payouts booked after the period, by member. */
+  paidSinceCents: Record<string, number>;
+  /**
+   * By member, the total of the month's invoice, which replaces its bill. It is empty until a clearing is on the chain;
+   * null while a revision awaits its invoice.
+   */
+  invoicedCents: Record<string, number | null>;
+}
+
+/** Undefined if the member's month has no clearing. */
+function readInvoicedCents(
   period: Period,
-  member?: string,
-): Promise<{ billed: BilledMonth; paidSinceCents: Record<string, number> }> {
+  account: Activity,
+  genesisRoot: string,
+): number | null | undefined {
+  const ledger: Ledger = {
+    postings: account.postings.map(({ step, amountNanoEur }) => ({
+      step,
+      amountNanoEur: BigInt(amountNanoEur),
+    })),
+    corrections: listCorrections({ hashOf: createHasher(genesisRoot) }, account),
+  };
+  if (!isCleared(ledger, period)) return undefined;
+
+  const nanoEur = findInvoiced(ledger, period, BigInt(account.totals.amountNanoEur));
+  return nanoEur === null ? null : centsOf(nanoEur, period.currency);
+}
+
+/** Bills every account that was metered, changed or has a balance. Throws BILLING_NOT_FINAL. */
+export async function readBills(client: Caller, period: Period, member?: string): Promise<MonthReading> {
   const steps = finalSteps(period);
+  const isComplete = steps.untilStep === period.untilStep;
   const { accounts, genesisRoot } = await readActivity(client, { ...steps, member });
 
   const bills: Bill[] = [];
-  const paidSinceCents: Record<string, number> = {};
+  const paidSinceCents: MonthReading['paidSinceCents'] = {};
+  const invoicedCents: MonthReading['invoicedCents'] = {};
   for (const account of accounts) {
     const bill = buildBill(period, account, genesisRoot);
     const isMember = account.outcome.members > 0 || bill.membershipEnded !== null;
@@ -197,8 +223,19 @@ export async function readBills(
     paidSinceCents[bill.member] = account.postings
       .filter(({ step, kind }) => step >= steps.untilStep && GROUP_OF[kind] === 'payments')
       .reduce((sum, line) => sum + centsOf(line.amountNanoEur, period.currency), 0);
+
+    const invoiced = isComplete ? readInvoicedCents(period, account, genesisRoot) : undefined;
+    if (invoiced !== undefined) invoicedCents[bill.member] = invoiced;
   }
 
-  const billed: BilledMonth = { ...period, isComplete: steps.untilStep === period.untilStep, bills };
-  return { billed, paidSinceCents };
+  return { billed: { ...period, isComplete, bills }, paidSinceCents, invoicedCents };
+}
+
+export const isInvoiced = ({ invoicedCents }: Pick<MonthReading, 'invoicedCents'>): boolean =>
+  Object.keys(invoicedCents).length > 0;
+
+/** Why a member of an invoiced month has no total; empty if it has one. */
+export function explainMissingInvoice(cents: number | null | undefined): string {
+  if (cents === undefined) return 'the chain shows no total';
+  return cents === null ? 'revised, and not invoiced again yet' : '';
 }

@@ -7,7 +7,7 @@ import { sumBy } from '../../../../platform/util/sums.ts';
 import { addMonths } from '../../../../platform/util/time.ts';
 import { centsText } from '../../../billing/cents.ts';
 import { finalSteps, type Period, spanText } from '../../../billing/period.ts';
-import { type Bill, readBills } from '../../../billing/statements/bills.ts';
+import { type Bill, isInvoiced, type MonthReading, readBills } from '../../../billing/statements/bills.ts';
 import { Button } from '../../app/button.tsx';
 import { useHomes } from '../../app/names.ts';
 import { AccountLink, Await, Figure, Panel, Table } from '../../app/parts.tsx';
@@ -17,10 +17,9 @@ import { call, type RpcFailure } from '../../rpc/client.ts';
 import { useEnding } from '../../rpc/ended.ts';
 import { queryClient, useRpc } from '../../rpc/queries.ts';
 import { BillPanel } from './bill-panel.tsx';
+import { InvoicedMonth } from './invoiced-month.tsx';
 
 const text = messages.billing;
-
-type Read = Awaited<ReturnType<typeof readBills>>;
 
 export default function BillingPage() {
   const month = usePageQuery().get('month') ?? undefined;
@@ -73,13 +72,15 @@ function Month({ period }: { period: Period }) {
   const asked = usePageQuery().get('id');
   const id = findHome(useHomes(), asked ?? '')?.member ?? asked;
   // Reading a month is too costly to repeat at every block.
-  const query = useQuery<Read, RpcFailure>({
+  const query = useQuery<MonthReading, RpcFailure>({
     queryKey: ['bills', period.month],
     queryFn: () => readBills({ call }, period),
   });
   return (
     <Await query={query}>
       {(read) => {
+        if (isInvoiced(read)) return <InvoicedMonth {...read} />;
+
         const { billed } = read;
         const chosen = billed.bills.find(({ member }) => member === id);
         return (
@@ -101,7 +102,7 @@ function Month({ period }: { period: Period }) {
   );
 }
 
-export function Totals({ billed: { bills, currency }, paidSinceCents }: Read) {
+export function Totals({ billed: { bills, currency }, paidSinceCents }: MonthReading) {
   const total = (cents: (bill: Bill) => number) =>
     `${centsText(sumBy(bills, (bill) => Math.max(0, cents(bill))))} ${currency}`;
 
@@ -130,7 +131,7 @@ function listRemarks({ membershipEnded, estimatedSteps }: Bill): string {
     .join('; ');
 }
 
-function Statements({ billed: { bills, currency, month }, paidSinceCents }: Read) {
+function Statements({ billed: { bills, currency, month }, paidSinceCents }: MonthReading) {
   const amount = (title: string, cents: (bill: Bill) => number) => ({
     title: `${title} (${currency})`,
     numeric: true,
