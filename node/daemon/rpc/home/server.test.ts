@@ -84,7 +84,7 @@ it('ends a lockout with a new password, whose own guesses count from none', asyn
 it('refuses a foreign Host, a foreign Origin, a form and a public client', async () => {
   const { password, cookieFor, status, logIn } = setUp();
   const cookie = await cookieFor(password);
-  expect(await status(cookie, { host: '192.168.1.2:8646' })).toBe(200);
+  expect(await status(cookie, { host: '192.168.1.2:80' })).toBe(200);
   expect(await status(cookie, { host: 'other.example' })).toBe(403);
   expect(await status(cookie, { host: '192.168.1.2:8646', origin: 'http://192.168.1.2:8123' })).toBe(403);
   expect((await logIn(password, { headers: { 'content-type': 'text/plain' } })).statusCode).toBe(415);
@@ -102,4 +102,22 @@ it('forgets wrong passwords after a login, and keeps the 32 newest sessions', as
 
   clock.nowMs += 30 * 86_400_000 - 1;
   expect([await status(cookies[0]), await status(cookies[1])]).toEqual([401, 200]);
+});
+
+it('names its cookie after the port, so that another node on this computer does not replace it', async () => {
+  const { app, password } = setUp();
+  const nameAt = async (host) => {
+    const { headers } = await app.inject({
+      method: 'POST',
+      url: '/login',
+      payload: { password },
+      headers: { host },
+    });
+    return String(headers['set-cookie']).split('=')[0];
+  };
+
+  expect([await nameAt('192.168.1.2:8646'), await nameAt('192.168.1.2:8647')]).toEqual([
+    'wattmesh_home_8646',
+    'wattmesh_home_8647',
+  ]);
 });

@@ -25,7 +25,6 @@ export interface HomeServerOptions {
   log: Log;
 }
 
-const COOKIE = 'wattmesh_home';
 const LIMITS = { ...DEFAULT_LIMITS, maxBodyBytes: 1024, maxConnections: 64 };
 const STATUS_OF = { wrong: 401, locked: 429, unset: 503 } as const;
 
@@ -42,13 +41,18 @@ for (const range of LOCAL_RANGES.split(' ')) {
 export const isLocalAddress = (address: string): boolean =>
   LOCAL.check(address.replace(/%.*/, ''), familyOf(address.replace(/%.*/, '')));
 
-const sessionOf = ({ headers }: FastifyRequest): string =>
-  new RegExp(`(?:^|; *)${COOKIE}=([0-9a-f]{64})(?:;|$)`).exec(headers.cookie ?? '')?.[1] ?? '';
+/** A browser shares cookies between the ports of a host, so two nodes on one computer need two names. */
+const nameCookie = ({ port }: FastifyRequest): string => (port ? `wattmesh_home_${port}` : 'wattmesh_home');
+
+const sessionOf = (request: FastifyRequest): string =>
+  new RegExp(`(?:^|; *)${nameCookie(request)}=([0-9a-f]{64})(?:;|$)`).exec(
+    request.headers.cookie ?? '',
+  )?.[1] ?? '';
 
 /** `Secure` only behind a TLS proxy: over HTTP a browser would drop the cookie. */
-function cookieOf({ headers }: FastifyRequest, session: string, maxAgeMs: number): string {
-  const secure = headers.origin?.startsWith('https:') ? '; Secure' : '';
-  return `${COOKIE}=${session}; Max-Age=${maxAgeMs / 1000}; Path=/; HttpOnly; SameSite=Strict${secure}`;
+function cookieOf(request: FastifyRequest, session: string, maxAgeMs: number): string {
+  const secure = request.headers.origin?.startsWith('https:') ? '; Secure' : '';
+  return `${nameCookie(request)}=${session}; Max-Age=${maxAgeMs / 1000}; Path=/; HttpOnly; SameSite=Strict${secure}`;
 }
 
 function refuse(reply: FastifyReply, status: number, text: string): FastifyReply {

@@ -7,6 +7,7 @@ import { onToken, readTokenState, setToken, type TokenState } from '../rpc/token
 
 const text = messages.app.token;
 const FIELD_ID = 'token';
+const TOKEN_LENGTH = 64;
 
 const useTokenState = (): TokenState => useSyncExternalStore(onToken, readTokenState, readTokenState);
 
@@ -19,6 +20,10 @@ export function TokenInput() {
   const dataDir = useRpc('node_info', {}, { fresh: 'step' }).data?.dataDir;
   if (useEnding() !== undefined) return null;
 
+  // Only "Forget" deletes a token, and only a whole one replaces it: keyboard users pass through this field.
+  const takeInput = (typed: string) => {
+    if (typed.length >= (state === 'given' ? TOKEN_LENGTH : 1)) setToken(typed);
+  };
   const forget = () => {
     setToken('');
     field.current?.focus();
@@ -35,8 +40,7 @@ export function TokenInput() {
         aria-invalid={state === 'refused'}
         placeholder={text.states[state]}
         title={state === 'refused' ? text.refused : text.source()}
-        // Only "Forget" deletes a token.
-        onChange={({ target }) => target.value.trim() !== '' && setToken(target.value)}
+        onChange={({ target }) => takeInput(target.value.trim())}
         // A pasted token replaces what the field has, which its dots make hard to see.
         onPaste={({ currentTarget }) => currentTarget.select()}
         // The document keeps no copy that would outlast a refusal or "Forget".

@@ -1,6 +1,15 @@
 /** The node's read key, which private reads require. The browser keeps it until it is forgotten or refused. */
 import { readStored, store } from '../storage.ts';
-import { loadToken, onToken, readToken, refuseToken, setToken, takeFromFragment } from './token.ts';
+import {
+  endTokens,
+  followLogout,
+  loadToken,
+  onToken,
+  readToken,
+  refuseToken,
+  setToken,
+  takeFromFragment,
+} from './token.ts';
 
 const STORAGE_KEY = 'wattmesh-read-key';
 /** Only these characters fit both a header and a WebSocket's subprotocol. */
@@ -38,11 +47,11 @@ export function setLinkRefused(next: boolean): void {
   for (const listener of listeners) listener();
 }
 
-/** Also forgets the token, with which the page would stay open. */
+/** Also forgets every tab's token, with which its page would stay open. */
 export function forgetReadKey(): void {
   keepKey(null);
   setLinkRefused(false);
-  setToken('');
+  endTokens();
 }
 
 /** Exchanges a link's code or key for the read key. The earlier key stays unless the node accepts the link. */
@@ -78,9 +87,10 @@ function followLink(): void {
   setToken(token);
 }
 
-/** Follows another tab that has got or forgotten the key. */
-function followStorage({ key: name, newValue }: StorageEvent): void {
-  if (name === STORAGE_KEY || name === null) setKey(newValue);
+/** Follows another tab that has got or forgotten the key, or has logged out. */
+function followStorage(): void {
+  followLogout();
+  setKey(readStored('localStorage', STORAGE_KEY));
 }
 
 /** What a request sends: the token permits all that the key does. */
@@ -124,6 +134,8 @@ export function loadSecrets(): void {
   // Pasting a link into an open page changes only the fragment.
   addEventListener('hashchange', followLink);
   addEventListener('storage', followStorage);
+  // A page that returns from the back-forward cache has missed those events.
+  addEventListener('pageshow', ({ persisted }) => persisted && followStorage());
 }
 
 /** Whether the node wants another secret. Status 403 may also mean a foreign host or origin, and either may be a proxy's. */

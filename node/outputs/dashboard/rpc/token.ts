@@ -5,6 +5,9 @@ import { readStored, store } from '../storage.ts';
 export type TokenState = 'none' | 'given' | 'refused';
 
 const STORAGE_KEY = 'wattmesh-token';
+/** The time of the latest logout, which all tabs share, and the one that this tab has obeyed. */
+const LOGOUT_KEY = 'wattmesh-logout';
+const SEEN_LOGOUT_KEY = 'wattmesh-seen-logout';
 /** Other characters cannot be sent in a header, and no token has them. */
 const SENDABLE = /^[\x21-\x7e]+$/;
 
@@ -51,8 +54,26 @@ export function takeFromFragment(name: string): string | null {
   return given;
 }
 
+/** Forgets the token if a tab has logged out since this one last looked, also while this one was closed. */
+export function followLogout(): void {
+  const latest = readStored('localStorage', LOGOUT_KEY);
+  if (latest === null || latest === readStored('sessionStorage', SEEN_LOGOUT_KEY)) return;
+
+  store('sessionStorage', SEEN_LOGOUT_KEY, latest);
+  setToken('');
+}
+
+/** Ends the token of every tab at this address. */
+export function endTokens(): void {
+  store('localStorage', LOGOUT_KEY, String(Date.now()));
+  followLogout();
+  setToken('');
+}
+
 /** Takes the token from before a reload. */
 export function loadToken(): void {
+  followLogout();
+
   const found = readStored('sessionStorage', STORAGE_KEY);
   if (found !== null) setToken(found);
 }
