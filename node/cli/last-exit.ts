@@ -1,9 +1,11 @@
 /** Finds in a stopped node's log the error that ended it. */
+
 import { createLineReader, parseLogLine } from '../../testnet/launcher/log-lines.ts';
 import { dataFolder } from '../inputs/config/data-folder.ts';
 import { readLastStart } from '../inputs/config/last-start.ts';
 import { statIfReachable } from '../platform/files/folder-owner.ts';
 import { findRefusal, READ } from '../platform/files/path-access.ts';
+import { formatLocalTime } from '../platform/time/local-time.ts';
 
 const TAIL_BYTES = 262_144;
 
@@ -34,6 +36,6 @@ export function describeLastExit(dataDir: string): string | null {
   if (fatal === undefined) return null;
 
   const { message, code, remedy = 'read its log: wattmesh logs' } = fatal.err;
-  const time = `${new Date(fatal.timeMs).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
+  const time = `${formatLocalTime(fatal.timeMs, 'UTC', 'second')} UTC`;
   return `its last error, at ${time}: ${message}${code ? ` (${code})` : ''}\n${remedy}`;
 }

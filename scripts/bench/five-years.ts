@@ -94,7 +94,7 @@ export async function benchFiveYears(options: {
       `year ${usage.length}: peak debt ${euros(peakDebtNanoEur)} EUR, state ${stateBytes} bytes\n`,
     );
   };
-  const result = await runYears({ ...options, community, homes, onYear }).finally(homes.close);
+  const result = await runYears({ ...options, community, homes, onYear }).finally(homes[Symbol.dispose]);
   const { genesis: _genesis, ...figures } = result;
   const json = () =>
     JSON.stringify({ ...figures, usage }, (_, value) => (typeof value === 'bigint' ? String(value) : value));

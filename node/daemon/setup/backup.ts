@@ -1,6 +1,6 @@
 /** Backs up and restores what peers cannot supply: keys, settings, the register and the billing folder. */
 
-import { closeSync, existsSync, openSync, readFileSync, readSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, readSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import * as z from 'zod';
@@ -9,6 +9,7 @@ import { JsonTextError } from '../../inputs/config/json-text.ts';
 import { parseLargeJson5 } from '../../inputs/config/large-json.ts';
 import { readNodeConfig } from '../../inputs/config/layers.ts';
 import { createFiles } from '../../platform/files/atomic-write.ts';
+import { openFile } from '../../platform/files/open-file.ts';
 import { decodeText, MAX_BYTES, MIB, readTextFile, rethrowTooLarge } from '../../platform/files/read-file.ts';
 import { makeFolders } from '../../platform/files/stand-in.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
@@ -208,12 +209,8 @@ function unpackBilling(folder: DataFolder, backupPath: string, billing: Record<s
 
 function readTail(path: string): string {
   const tail = Buffer.alloc(4096);
-  const file = openSync(path, 'r');
-  try {
-    readSync(file, tail, { position: statSync(path).size - tail.length });
-  } finally {
-    closeSync(file);
-  }
+  using file = openFile(path, 'r');
+  readSync(file.fd, tail, { position: statSync(path).size - tail.length });
 
   // An editor may have saved the file as UTF-16.
   return tail.toString('latin1').replaceAll('\0', '');

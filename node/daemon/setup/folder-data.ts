@@ -1,5 +1,5 @@
 /** Lists and exports the contents of a data folder. */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { existsSync, mkdtempDisposableSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { cp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -78,26 +78,23 @@ async function loadReadings(
   if (config.metering === null || !existsSync(folder.readings)) return {};
 
   const meters = meterSources(config, config.metering, null).map(({ meterId }) => meterId);
-  const copy = mkdtempSync(join(tmpdir(), 'wattmesh-readings-'));
-  try {
-    const dir = join(copy, 'readings');
-    // Not `cpSync`, which ends the process on Windows if the path has an accent.
-    await cp(folder.readings, dir, { recursive: true, dereference: true });
-    const log = { info() {}, warn: (_: object, message: string) => warn(message) };
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'wattmesh-readings-'));
+  const copy = temporary.path;
+  const dir = join(copy, 'readings');
+  // Not `cpSync`, which ends the process on Windows if the path has an accent.
+  await cp(folder.readings, dir, { recursive: true, dereference: true });
+  const log = { info() {}, warn: (_: object, message: string) => warn(message) };
 
-    const store = await openReadingStore({ dir, meters, log });
-    try {
-      const found: Record<string, StoredReading[]> = {};
-      for (const id of meters) {
-        found[id] = [];
-        for await (const reading of store.readings(id, { after: -1 })) found[id].push(reading);
-      }
-      return found;
-    } finally {
-      await store.close();
+  const store = await openReadingStore({ dir, meters, log });
+  try {
+    const found: Record<string, StoredReading[]> = {};
+    for (const id of meters) {
+      found[id] = [];
+      for await (const reading of store.readings(id, { after: -1 })) found[id].push(reading);
     }
+    return found;
   } finally {
-    rmSync(copy, { recursive: true, force: true });
+    await store.close();
   }
 }
 

@@ -1,6 +1,5 @@
 /** `wattmesh billing preview|close --community FILE`. */
 
-import { setFlagsFromString } from 'node:v8';
 import { checkMonth } from '../../../inputs/tariffs/periods.ts';
 import {
   appendEntry,
@@ -46,7 +45,6 @@ import {
 } from '../../../outputs/billing/review/review.ts';
 import { kwhText } from '../../../outputs/reports/format.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
-import { LESS_INLINING } from '../../../platform/util/runtime-settings.ts';
 import { sumBy } from '../../../platform/util/sums.ts';
 import { addMonths } from '../../../platform/util/time.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
@@ -248,7 +246,6 @@ function selectInvoices(
 }
 
 export async function previewInvoices(args: InvoiceOptions, readMonth: MonthReader): Promise<void> {
-  setFlagsFromString(LESS_INLINING);
   const request = openRequest(args);
   const month = monthOf(args, request.books);
   const data = await readMonth(request, month);
@@ -341,7 +338,6 @@ export async function closeInvoices(args: InvoiceOptions, readMonth: MonthReader
   if ((change || args.replaceOrders) && !args.revise)
     throw usageError(`--${change ?? 'replace-orders'} changes a closed month`, 'add --revise');
 
-  setFlagsFromString(LESS_INLINING);
   const request = openRequest(args);
   const { books } = request;
   const month = monthOf(args, books);

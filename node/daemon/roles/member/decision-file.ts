@@ -1,6 +1,6 @@
 /** A home's record of decisions on disk: JSON lines, in the order of the steps. */
 
-import { closeSync, existsSync, openSync, readSync, statSync } from 'node:fs';
+import { existsSync, readSync, statSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
 import * as z from 'zod';
 import { appendFileAtomic } from '../../../platform/files/atomic-write.ts';
@@ -108,12 +108,8 @@ export function openDecisionFile(path: string, { maxBytes, onLost }: FileOptions
     if (maxBytes !== undefined && bytes >= maxBytes) throw new Error(`${path} has reached its size limit`);
 
     requireFolder(path);
-    const file = openSync(path, 'a', 0o600);
-    try {
-      appendFileAtomic(file, text);
-    } finally {
-      closeSync(file);
-    }
+    using file = openFile(path, 'a', 0o600);
+    appendFileAtomic(file.fd, text);
     bytes += Buffer.byteLength(text);
   };
 

@@ -24,7 +24,7 @@ export const PublicTerms = z.object({
   stepNominalMs: z.int(),
   /** Tariff, fees and incentives in force, as in `genesis.json`, without members' static shares. */
   policy,
-  /** Policies that will replace it, in order. Release 0.1.0 sends none. */
+  /** Policies that will replace it, in order. A stored `terms.json` may lack them. */
   scheduled: z.array(z.object({ fromMs: z.int().min(0).max(8.64e15), policy })).optional(),
   defaults: HomeConfig.pick({ latitudeMicroDeg: true, longitudeMicroDeg: true, creditLimitNanoEur: true }),
 });

@@ -57,16 +57,6 @@ export function matchMeters(
   );
 }
 
-/** Whether a member's download is still known by its name, as in release 0.4.0, which did not read its meters. */
-export const isFoundByName = (
-  { hasOptionalMeters }: CommunitySource,
-  meters: readonly KeyedMeter[],
-  { name, meter = [] }: MemberSection,
-): boolean =>
-  hasOptionalMeters === true &&
-  [meter].flat().every((id) => matchMeters(meters, name, id).length === 0) &&
-  matchMeters(meters, name, undefined).length > 0;
-
 /** A study has no moves, so a home would count once for each of its tenants. */
 function dropPredecessors(source: CommunitySource, warn: Warn): CommunitySource {
   const all = source.file.members;
@@ -126,7 +116,7 @@ export function attachDownloads(given: CommunitySource, warn: Warn): CommunitySo
     if (CHANNELS.some((channel) => entry[channel]?.file !== undefined)) return entry;
 
     // A study has no meter changes, so it takes the meters that the member keeps. Without an id, the name is matched.
-    const isNamed = meter === undefined || isFoundByName(source, meters, entry);
+    const isNamed = meter === undefined;
     const ids = isNamed ? [undefined] : metersIn(entry, FAR_FUTURE_MONTH);
     const flows = ids.flatMap((id) => {
       const own = matchMeters(meters, name, id);

@@ -46,7 +46,6 @@ export interface SheetNotes {
   /** In the order of the members. */
   readonly rowNotes: readonly RowNotes[];
   readonly warnings: readonly string[];
-  readonly hasOptionalMeters?: boolean;
 }
 
 interface MemberSheet extends SheetNotes {

@@ -13,12 +13,11 @@ import {
 } from './exogenous-series.ts';
 import type { ExogenousThreadData } from './exogenous-worker.ts';
 
-export interface ExogenousThread {
+export interface ExogenousThread extends Disposable {
   /** Starts generation. Load and PV, including the past, are 0 until `reached` resolves. Call once. */
   draw(options: ExogenousOptions): ExogenousSeries;
   /** Waits until the past and the `KEPT_DAYS` before `step` can be read; rethrows the worker's error. */
   reached(step: number): Promise<void>;
-  close(): void;
 }
 
 /** A study reads from a few steps back to three days ahead. Older steps are overwritten. */
@@ -83,6 +82,6 @@ export function createExogenousThread(workerUrl = locateProgram('exogenous-worke
         });
       }
     },
-    close: () => void worker?.terminate(),
+    [Symbol.dispose]: () => void worker?.terminate(),
   };
 }

@@ -11,14 +11,12 @@ export async function simulateMarket(
   signal: AbortSignal,
 ): Promise<{ summary: MarketOnlySummary; paths: string[] }> {
   await installHasher();
-  const { draw, reached, close } = createExogenousThread();
-  try {
-    const community = studyCommunity(options, draw);
-    const run = (write?: WriteResult) => summariseStudy(community, { ...options, reached, write }, signal);
-    if (options.out === undefined) return { summary: await run(), paths: [] };
-    const { result: summary, paths } = await streamOutFiles(makeOutFolder(options.out), run);
-    return { summary, paths };
-  } finally {
-    close();
-  }
+  using thread = createExogenousThread();
+  const { draw, reached } = thread;
+
+  const community = studyCommunity(options, draw);
+  const run = (write?: WriteResult) => summariseStudy(community, { ...options, reached, write }, signal);
+  if (options.out === undefined) return { summary: await run(), paths: [] };
+  const { result: summary, paths } = await streamOutFiles(makeOutFolder(options.out), run);
+  return { summary, paths };
 }

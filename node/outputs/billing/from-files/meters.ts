@@ -1,12 +1,7 @@
 /** Finds each member's meter data: in the files that the community file names, or in a folder of downloads. */
 
 import { bareMeterKey, type MeterDates, meterKey } from '../../../inputs/community/file/billing-schema.ts';
-import {
-  isFoundByName,
-  type KeyedMeter,
-  keyMeters,
-  matchMeters,
-} from '../../../inputs/community/file/downloads.ts';
+import { type KeyedMeter, keyMeters, matchMeters } from '../../../inputs/community/file/downloads.ts';
 import { readerOf, readMeasurements, type Warn } from '../../../inputs/community/file/measurements.ts';
 import type { MemberSection } from '../../../inputs/community/file/member-schema.ts';
 import type { CommunitySource } from '../../../inputs/community/file/read.ts';
@@ -263,7 +258,7 @@ export function folderFlows(
   };
 
   const byMember = billed.map(({ index, entry, span, meters: held, kept, expects }) => {
-    const spans = (isFoundByName(source, meters, entry) ? null : held)?.map((dates) => ({
+    const spans = held?.map((dates) => ({
       id: dates.meter,
       ...clipToDays(span, dates, source.file.timeZone),
     }));

@@ -112,18 +112,14 @@ async function searchFrom(
   signal: AbortSignal,
   onDevice: (location: URL) => void,
 ): Promise<void> {
-  const socket = createSocket('udp4');
-  try {
-    await once(socket.bind(0, host), 'listening');
-    socket.setMulticastInterface(host);
-    for (const version of [2, 1]) sendSearch(socket, version);
+  await using socket = createSocket('udp4');
+  await once(socket.bind(0, host), 'listening');
+  socket.setMulticastInterface(host);
+  for (const version of [2, 1]) sendSearch(socket, version);
 
-    for await (const [answer, sender] of on(socket, 'message', { signal })) {
-      const location = readSearchAnswer(String(answer), sender.address);
-      if (location !== null) onDevice(location);
-    }
-  } finally {
-    socket.close();
+  for await (const [answer, sender] of on(socket, 'message', { signal })) {
+    const location = readSearchAnswer(String(answer), sender.address);
+    if (location !== null) onDevice(location);
   }
 }
 
