@@ -1,6 +1,7 @@
 /** Renders protocol fields with readable names, units taken from the name suffix, and links. */
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
+import { accountName } from '../../../../chain/protocol/accounts.ts';
 import type { JsonValue } from '../../../../daemon/rpc/codec.ts';
 import { AccountLink, Hash } from '../../app/parts.tsx';
 import { ledgerHref } from '../../app/urls.ts';
@@ -50,7 +51,9 @@ function words(name: string, value: JsonValue): string {
 }
 
 function shown(name: string, value: JsonValue): ReactNode {
-  if (ACCOUNTS.has(name)) return <AccountLink account={String(value)} />;
+  // A payload names a member by its number.
+  if (ACCOUNTS.has(name) && typeof value === 'number') return <AccountLink account={accountName(value)} />;
+  if (ACCOUNTS.has(name) && typeof value === 'string') return <AccountLink account={value} />;
   if (name === 'step') return <Link href={`/market?step=${value}`}>{words(name, value)}</Link>;
   if (name === 'afterBlock')
     return <Link href={ledgerHref('block', String(value))}>{words(name, value)}</Link>;
