@@ -107,9 +107,10 @@ it.skipIf(!hasPython)(
     // Its own check notices a single nanoEUR.
     resumed.child.kill();
     await once(resumed.child, 'exit');
-    const damage = "UPDATE balances SET nano_eur = nano_eur + 1 WHERE account = 'fund'";
+    const damage = "UPDATE balances SET nano_eur = nano_eur + 1 WHERE account = 'aggregator'";
     query(restarted, damage);
-    expect(await once(startIndexer(loser, restarted).child, 'exit')).toEqual([1, null]);
+    const { child } = startIndexer(loser, restarted);
+    await expect.poll(() => child.exitCode, PATIENCE).toBe(1);
   },
   600_000,
 );
