@@ -176,6 +176,8 @@ describe('wattmesh prosumer statement', () => {
     expect((await ask('prosumer', 'statement', '--member', 'p-0099')).code).toBe(4);
     const backwards = ['--from-step', '3', '--to-step', '2'];
     expect((await ask('prosumer', 'statement', '--member', '1', ...backwards)).code).toBe(2);
-    expect((await run('prosumer')).err).toContain('expected a subcommand: statement, balance, transactions, decisions');
+    expect((await run('prosumer')).err).toContain(
+      'expected a subcommand: statement, balance, transactions, decisions',
+    );
   });
 });
