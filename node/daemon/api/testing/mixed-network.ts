@@ -18,15 +18,13 @@ import { callersOf, type FixtureOptions } from './access.ts';
 export const NODES = 5;
 const SPACING_MS = 2000;
 
-export interface MixedOptions extends Pick<FixtureOptions, 'version'>, Pick<SimulationOptions, 'observer'> {
+interface MixedOptions extends Pick<FixtureOptions, 'version'>, Pick<SimulationOptions, 'observer'> {
   seed?: bigint;
   /** Changes to the options of single nodes, by index. */
   nodes?: Record<number, Partial<Machine['options']>>;
 }
 
-export type MixedNetwork = Awaited<ReturnType<typeof createMixedNetwork>>;
-
-export const nameNode = (index: number): string => `n0${index + 1}`;
+const nameNode = (index: number): string => `n0${index + 1}`;
 
 function openAccess(machine: Machine, history: History, build: string): NodeAccess {
   const { index } = machine;

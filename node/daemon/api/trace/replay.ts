@@ -23,7 +23,7 @@ import { requireKept } from '../retention.ts';
 
 const SIGNATURES_PER_TURN = 64;
 
-export interface Executed {
+interface Executed {
   node: HeaderNode;
   /** The state after `node`. */
   state: StateStore;

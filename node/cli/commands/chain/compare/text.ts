@@ -9,7 +9,7 @@ import type { Comparison, Disagreement, Gap } from './comparison.ts';
 import type { Difference } from './differences.ts';
 import type { ComparedNode, Pair } from './nodes.ts';
 
-export interface Report extends Comparison {
+interface Report extends Comparison {
   nodes: Pair<ComparedNode>;
   formats: TimelineFormats;
   full: boolean;
