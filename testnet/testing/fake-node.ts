@@ -50,6 +50,7 @@ function serve(root) {
   const usual = {
     node_info: { name: config.name, peerId, roles: ['miner'], version: '1.0.0', build: 'fake' },
     net_bans: [],
+    chain_getRefusedBlocks: [],
     mining_start: { enabled: true },
     net_peers: Array(3).fill({ peerId: 'peer-n01' }),
     chain_getInfo: { height: 9, hash: 'ab', finalHeight: 1, step: -1, phase: 'waiting', reorgs: 0, finality: { reached: true }, marketClockMs: 0 },
