@@ -5,7 +5,13 @@ import type { Testnet } from './interface.ts';
 type Waits = Pick<Testnet, 'advance' | 'check' | 'save' | 'start'>;
 
 /** These say all about a mistake of the caller. */
-const MISTAKES: readonly string[] = ['USAGE', 'NODE_UNKNOWN', 'NODE_RUNNING', 'TESTNET_EXISTS'];
+const MISTAKES: readonly string[] = [
+  'USAGE',
+  'NODE_UNKNOWN',
+  'NODE_RUNNING',
+  'TESTNET_EXISTS',
+  'BUILD_MISSING',
+];
 
 /** Adds the folder of the logs to an error's message, which is all that a test runner prints. */
 export function nameLogs(error: unknown, dir: string): unknown {
