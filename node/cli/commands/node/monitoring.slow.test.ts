@@ -37,6 +37,7 @@ describe('status', () => {
       node_info: {
         listen: ['/a', '/b'],
         genesisHash: 'aa',
+        version: '1.2.3',
         protocolVersion: 7,
         protocol,
         outbox,
@@ -70,6 +71,7 @@ describe('status', () => {
       'peer id 12D3KooWExample',
       'member p-0003',
       'chain demo aa',
+      'build 1.2.3+9f8e7d6c',
       expect.stringMatching(/^protocol 7 from step 20 .* 8\)/),
       expect.stringMatching(/^upgrade protocol 8 from step 96, .*:01 UTC .*file/),
       'height 42 bb',
