@@ -78,6 +78,16 @@ const PICTURES: Record<string, (reader: Reader, path: string) => Promise<void> |
       await page.screenshot({ path, animations: 'disabled' });
     }),
 
+  'two-builds.png': ({ run }, path) =>
+    inBrowser(1280, 720, async (page) => {
+      const { nodes } = JSON.parse(await run('npx wattmesh testnet status --json\n'));
+      await openPage(page, nodes[0].rpc, 'network');
+      await page.locator('.followed.tone-2 > .block:not(.tone-5)').first().waitFor();
+      await page.getByRole('button', { name: 'n04', exact: true }).last().click();
+      await page.evaluate('scrollTo(0, 0)');
+      await page.screenshot({ path, animations: 'disabled' });
+    }),
+
   'indexer-fork.png': (_, path) =>
     inBrowser(1280, 720, async (page) => {
       await openPage(page, 'http://127.0.0.1:18647', 'network');
