@@ -16,7 +16,7 @@ describe('status', () => {
     const outbox = { waiting: 1, kinds: ['order'], oldestMs: 2000 };
     const node_info = { outbox, startedMs: 86_400_000, pacedClock: { nowMs: 3000 } };
 
-    expect((await ask('status', { node_info })).lines).toEqual(
+    expect((await ask('status --verbose', { node_info })).lines).toEqual(
       expect.arrayContaining([
         'outbox 1 transaction (order) waiting for a block since 1970-01-01 00:00:02 UTC, chain time',
         "chain time 1970-01-01 00:00:03 UTC, on the testnet's simulated clock",
@@ -33,7 +33,7 @@ describe('status', () => {
     };
     const outbox = { waiting: 3, kinds: ['order', 'reading'], oldestMs: 2000 };
 
-    const { lines } = await ask('status', {
+    const { lines } = await ask('status --verbose', {
       node_info: {
         listen: ['/a', '/b'],
         genesisHash: 'aa',
@@ -100,13 +100,13 @@ describe('status', () => {
     [{ state: 'stuck', cause: 'no-peers' }, true],
     [{ state: 'stuck', cause: 'silent-peers' }, true],
     [{ state: 'catching-up' }, false],
-  ])('without a quorum and with sync %j reports a stall: %s', async (sync, isStalled) => {
+  ])('without a quorum and with sync %j says what finality waits for: %s', async (sync, isWaiting) => {
     const { out } = await ask('status', {
       node_health: { sync },
       chain_getInfo: { finality: { reached: false } },
     });
 
-    expect(out.includes('stalled')).toBe(isStalled);
+    expect(out.includes('waiting for blocks')).toBe(isWaiting);
   });
 
   it('gives the remedy for a long sync', async () => {
