@@ -4,7 +4,7 @@ import { hasCode, WattmeshError } from '../platform/util/errors.ts';
 import { shellWord } from '../platform/util/shell-word.ts';
 import { commandWords } from './command-words.ts';
 import { printCommand, printError, printNote } from './output.ts';
-import { formatOptions, removeSelection, selectRegulator } from './selection.ts';
+import { findSelectedFolder, formatOptions, removeSelection, selectRegulator } from './selection.ts';
 
 /** Errors that may be about a testnet's node or port. */
 const ABOUT_NODES = /^(NODE_NONE|NODE_UNREACHABLE|RPC_TIMEOUT|\w*PORT_BUSY)$/;
@@ -71,6 +71,19 @@ async function printForTestnet(error: WattmeshError, argv: readonly string[]): P
   return improved !== null;
 }
 
+/** A node that ends on an error cannot answer the call that is under way, but it has logged the reason. */
+async function addLastExit(error: unknown): Promise<unknown> {
+  const dataDir = findSelectedFolder();
+  if (dataDir === null || !(error instanceof WattmeshError) || error.code !== 'NODE_UNREACHABLE')
+    return error;
+
+  const lastExit = (await import('./last-exit.ts')).describeLastExit(dataDir);
+  if (lastExit === null) return error;
+
+  const { code, message, remedy, details } = error;
+  return new WattmeshError({ code, message, remedy: `${lastExit}\nthen ${remedy}`, details, cause: error });
+}
+
 /** Prints an error, and the command that helps. */
 export async function reportError(error: unknown, argv: readonly string[]): Promise<void> {
   const isAboutNode = error instanceof WattmeshError && ABOUT_NODES.test(error.code);
@@ -79,7 +92,7 @@ export async function reportError(error: unknown, argv: readonly string[]): Prom
   const isWrongNode = error instanceof WattmeshError && error.code === 'REGULATOR_KEY_MISSING';
   if (isWrongNode && printRedirection(error, argv)) return;
 
-  printError(error);
+  printError(await addLastExit(error));
   const next = (await guessInsteadOfMethod(error, argv)) ?? nextCommand(error, argv);
   if (next !== null) printNote(next);
 }

@@ -1,5 +1,9 @@
-/** What `status` says about a node that has ended. */
+/** What commands say about a node that has ended. */
+import { rmSync } from 'node:fs';
 import { beforeEach, expect, it } from 'vitest';
+import { scriptTestnet } from '../../testnet/testing/scripted-testnet.ts';
+import { nodeFolder } from '../inputs/community/folder.ts';
+import { failWith, markRunning, runWithNodes } from './testing/fake-node.ts';
 import { enterSandbox, runTyped, writeFiles } from './testing/sandbox.ts';
 
 beforeEach(enterSandbox);
@@ -43,4 +47,26 @@ it.each([
   ['of a refused second start', [UP, failedStart(2000, 'STORE_LOCKED')], 1000],
 ])('quotes no error %s', async (_, lines, startedMs) => {
   expect(await readStatus(lines, startedMs)).not.toContain('last error');
+});
+
+it('quotes the error that ends the node during a call', async () => {
+  markRunning('home');
+  const end = () => {
+    writeFiles({ 'home/node.log': `${JSON.stringify(fatal(2000, 'FOLDER_GONE'))}\n` });
+    return failWith('NODE_UNREACHABLE');
+  };
+
+  const { code, err } = await runWithNodes('chain verify --data-dir home', { chain_verify: end });
+  expect([code, err]).toEqual([3, expect.stringMatching(/the cause \(FOLDER_GONE\)\s+the remedy/)]);
+});
+
+it("quotes the error of a testnet's node beside the testnet's own advice", async () => {
+  const { dir } = scriptTestnet().testnet;
+  const home = nodeFolder(dir, 'n02');
+  writeFiles({ [`${home}/node.log`]: `${JSON.stringify(fatal(2000, 'FOLDER_GONE'))}\n` });
+  rmSync(`${home}/running.json`, { force: true });
+
+  const { err } = await runTyped(`status --node n02 --dir ${dir}`);
+  expect(err).toMatch(/the cause \(FOLDER_GONE\)\s+the remedy\s+then .*wattmesh testnet/);
+  expect(err.match(/its last error/g)).toHaveLength(1);
 });

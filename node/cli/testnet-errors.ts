@@ -8,6 +8,7 @@ import { nodeFolder } from '../inputs/community/folder.ts';
 import { type ManifestNode, portsOf } from '../inputs/community/manifest.ts';
 import { WattmeshError } from '../platform/util/errors.ts';
 import { shellWord } from '../platform/util/shell-word.ts';
+import { describeLastExit } from './last-exit.ts';
 
 interface KnownNode {
   dir: string;
@@ -79,9 +80,11 @@ function explain(
   // A request that was sent may have taken effect, which the error's own remedy deals with.
   const wasSent = code !== 'NODE_NONE' && details.code !== 'ECONNREFUSED';
   const cause = explainSilentNode(silent);
+  const lastExit = describeLastExit(nodeFolder(silent.dir, silent.node.name));
+  const advice = lastExit === null ? cause.remedy : `${lastExit}\nthen ${cause.remedy}`;
   return {
     message: `${message}; ${cause.message}`,
-    remedy: wasSent ? `${cause.remedy}\n${remedy}` : cause.remedy,
+    remedy: wasSent ? `${advice}\n${remedy}` : advice,
   };
 }
 
