@@ -5,16 +5,16 @@ import { levels, stdSerializers } from 'pino';
 import { dataFolder } from '../../inputs/config/data-folder.ts';
 import { isProcessAlive, readRunningFile } from '../../inputs/config/running-file.ts';
 import { checkFolder } from '../../platform/files/folder-watch.ts';
-import { WattmeshError } from '../../platform/util/errors.ts';
+import { markBug } from '../../platform/util/bugs.ts';
+import type { WattmeshError } from '../../platform/util/errors.ts';
 
 function appendLine(dataDir: string, error: unknown, msg: string): void {
   const { config, log } = dataFolder(dataDir);
-  const bug = error instanceof WattmeshError ? undefined : true;
   const line = {
     level: levels.values.fatal,
     time: Date.now(),
+    ...markBug(error),
     err: stdSerializers.err(error as Error),
-    bug,
     msg,
   };
 

@@ -14,6 +14,7 @@ import { IS_WINDOWS } from '../../platform/util/testing/platform.ts';
 import { until } from '../../platform/util/testing/until.ts';
 import { createRpcServer } from '../rpc/server.ts';
 import { genesisFileText, writeNodeFolder } from '../setup/node-folder.ts';
+import { logEarlyFailure } from './fatal-log.ts';
 import { createManualMiner } from './testing/crash-world.ts';
 import { startWatchedNode } from './watched-node.ts';
 
@@ -155,6 +156,26 @@ it('logs an error in its settings, which comes before the log is open', async ()
   const { code } = await start().catch((error) => error);
 
   expect(readFatalLines()).toMatchObject([{ msg: 'the node cannot start', err: { code } }]);
+});
+
+it("withdraws a killed node's address before it publishes a new token", async () => {
+  writeFileSync(folder.running, '{}');
+  const seen = [];
+  const publish = async () => {
+    seen.push(existsSync(folder.running));
+    return { url: '' };
+  };
+  vi.mocked(createRpcServer).mockReturnValue({ start: publish, stop() {}, stats: () => ({}), emit() {} });
+  await start();
+
+  expect([...seen, existsSync(folder.running)]).toEqual([false, true]);
+});
+
+it("does not log the system's error as a bug", () => {
+  logEarlyFailure(folder.root, Object.assign(new Error('denied'), { code: 'EACCES', syscall: 'open' }));
+  logEarlyFailure(folder.root, new TypeError('undefined is not a function'));
+
+  expect(readFatalLines().map(({ bug }) => bug)).toEqual([undefined, true]);
 });
 
 it('takes a stop request after its start, but not one from before', async () => {

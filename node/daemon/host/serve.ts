@@ -1,13 +1,13 @@
 /** A running node's local interfaces: the RPC server with its subscriptions, the dashboard and the running file. */
 
-import { rmSync } from 'node:fs';
+import { existsSync, rmSync, unlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { readingWindow } from '../../chain/market/windows.ts';
 import { identifyFolder } from '../../inputs/config/folder-identity.ts';
 import { clearMark } from '../../inputs/config/folder-marks.ts';
 import { type RunningFile, readToken } from '../../inputs/config/running-file.ts';
 import { writeFileAtomic } from '../../platform/files/atomic-write.ts';
-import { checkFolder } from '../../platform/files/folder-watch.ts';
+import { checkFolder, requireFolder } from '../../platform/files/folder-watch.ts';
 import { markBug } from '../../platform/util/bugs.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { declaredLocale } from '../access/locale.ts';
@@ -88,6 +88,12 @@ function writeRunningFile({ access, folder }: ServeOptions, running: RunningFile
   );
 }
 
+/** Call it before the new token is written. A program at the old address could relay that token's proof to the new one. */
+function forgetKilledRun({ folder }: ServeOptions): void {
+  requireFolder(folder.root);
+  if (existsSync(folder.running)) unlinkSync(folder.running);
+}
+
 /** Tells commands, the log and the terminal where the node listens. */
 async function announce(given: ServeOptions, url: string): Promise<void> {
   const { network, startedMs } = given.access;
@@ -156,6 +162,7 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
   const { config } = access;
   const isLight = config.roles.includes('light');
   const secrets = prepareSecrets(given);
+  forgetKilledRun(given);
 
   const hostWarnings = [...given.warnings];
   const monitor = await startWarningMonitor(
