@@ -2,6 +2,7 @@
 
 import { equalBytes } from '../../../platform/util/bytes.ts';
 import { NOBODY } from '../../protocol/accounts.ts';
+import { computeRoot } from '../../protocol/batched-roots.ts';
 import { FACTOR_NAMES, type Prediction, PredictionInputs } from '../../protocol/receipts.ts';
 import type { Genesis } from '../../protocol/types.ts';
 import { predictCommunity, predictHousehold } from './community.ts';
@@ -68,7 +69,7 @@ export function createPredictionCheck(
   { inputs, importWh }: Omit<IssuedPredictions, 'predictions'>,
 ): (found: Prediction) => PredictionDifference[] {
   const { params, members } = genesis;
-  const inputsRoot = PredictionInputs.hashTreeRoot(inputs);
+  const inputsRoot = computeRoot(PredictionInputs, inputs);
   const calendar = calendarOf(params, genesis.policy);
   const community = predictCommunity(inputs, { params: params.prediction, calendar, inputsRoot });
 
