@@ -8,7 +8,7 @@ import { type Benchmark, compare, withScratch } from './interface.ts';
 import { cpuMsOf } from './process.ts';
 import { usageOf } from './usage.ts';
 
-const DAYS = 10;
+const DAYS = 3;
 const CHAIN = { members: 100, blocks: DAYS * BLOCKS_PER_DAY, isVaried: true };
 const MEMBER = 'p-0042';
 /** The chain has almost that many steps. */
