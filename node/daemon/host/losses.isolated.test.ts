@@ -20,6 +20,7 @@ import { startWatchedNode } from './watched-node.ts';
 
 vi.mock('../../platform/miner/miner.ts', () => ({ createMiner: vi.fn() }));
 vi.mock('../../platform/p2p/network.ts', () => ({ createNetwork: vi.fn() }));
+vi.mock('./checkpoint-start.ts', () => ({ startFromCheckpoint: async () => {} }));
 vi.mock('../rpc/server.ts', () => ({ createRpcServer: vi.fn() }));
 
 const plan = { preset: 'demo', seed: '7', timeMs: Date.now() - 2000, portBase: 1, miners: 1, members: 1 };
@@ -142,6 +143,21 @@ it.each([
   prepare();
 
   expect(await (await start()).listMissing()).toEqual([]);
+});
+
+it('misses no chain at the first start with a checkpoint, but at a later one', async () => {
+  const settings = [`chain.checkpoint=64:${'ab'.repeat(32)}`];
+  const startWithoutDatabases = async () => {
+    for (const dir of [folder.chain, folder.outbox]) rmSync(dir, { recursive: true });
+    const node = await start({ settings });
+    const missing = await node.listMissing();
+    await node.stop();
+    return missing.map(({ message }) => /(\w+) was deleted/.exec(message)[1]);
+  };
+  await startAndStop();
+
+  expect(await startWithoutDatabases()).toEqual(['outbox']);
+  expect(await startWithoutDatabases()).toEqual(['chain', 'outbox']);
 });
 
 it('does not take an interrupted replacement for a loss', async () => {

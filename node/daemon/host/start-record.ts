@@ -6,13 +6,15 @@ import type { Assembly } from './assembly.ts';
 /** Starts the node, and returns its RPC URL. A loss never refuses the start: moving a database away is also a remedy. */
 export async function startAndRecord({
   folder,
+  config,
   log,
   options,
   warnings,
   lifecycle,
 }: Assembly): Promise<string> {
   const startedMs = Date.now();
-  const missing = findMissingDatabases(folder);
+  const { checkpoint } = config.chain;
+  const missing = findMissingDatabases(folder, checkpoint);
   warnings.push(...missing);
 
   const url = await lifecycle.start().catch((error: unknown) => {
@@ -25,7 +27,7 @@ export async function startAndRecord({
   });
 
   try {
-    writeLastStart(folder, { startedMs, databases: listDatabases(folder) });
+    writeLastStart(folder, { startedMs, databases: listDatabases(folder), checkpoint });
   } catch (err) {
     log.warn({ err }, 'cannot record this start, so a later loss of a database may not be reported');
   }

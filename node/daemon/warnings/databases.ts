@@ -48,8 +48,14 @@ export const listDatabases = (folder: DataFolder): Database[] =>
   DATABASES.filter((name) => isPresent(folder[name]));
 
 /** Call it before the databases are opened, which creates them anew. */
-export function findMissingDatabases(folder: DataFolder): Warning[] {
-  const missing = readLastStart(folder)?.databases.filter((name) => !isPresent(folder[name])) ?? [];
+export function findMissingDatabases(folder: DataFolder, checkpoint: string | undefined): Warning[] {
+  const last = readLastStart(folder);
+  if (last === null) return [];
+
+  // To start from a new checkpoint, the user is told to move the blocks away.
+  const isStartingAnew = checkpoint !== undefined && checkpoint !== last.checkpoint;
+  const unwanted: Database[] = isStartingAnew ? ['chain', 'headers'] : [];
+  const missing = last.databases.filter((name) => !unwanted.includes(name) && !isPresent(folder[name]));
 
   return missing.map((name) => ({
     code: 'DATABASE_MISSING',

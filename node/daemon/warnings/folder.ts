@@ -19,7 +19,10 @@ export function folderReport(
 
   const { genesis } = readGenesis(folder.genesis, { development: true });
   return {
-    warnings: [...findMissingDatabases(folder), ...priceWarnings(config, genesis, null).map(stripWarning)],
+    warnings: [
+      ...findMissingDatabases(folder, config.chain.checkpoint),
+      ...priceWarnings(config, genesis, null).map(stripWarning),
+    ],
     notices: [...homeNotices(config, readSimulatedPeriods(dataDir)), ...priceNotices(config, genesis)],
   };
 }

@@ -7,7 +7,12 @@ import type { DataFolder } from './data-folder.ts';
 export const DATABASES = ['chain', 'headers', 'outbox', 'readings'] as const;
 export type Database = (typeof DATABASES)[number];
 
-const LastStart = z.object({ startedMs: z.int(), databases: z.array(z.enum(DATABASES)) });
+const LastStart = z.object({
+  startedMs: z.int(),
+  databases: z.array(z.enum(DATABASES)),
+  /** Its setting `chain.checkpoint`. */
+  checkpoint: z.string().optional(),
+});
 type LastStart = z.infer<typeof LastStart>;
 
 /** Null if the file is missing or invalid, as in a new, restored or older folder. */
