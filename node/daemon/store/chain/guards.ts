@@ -1,18 +1,23 @@
 /** Reads the guards that keep a miner from signing twice on one parent. */
 
+import { MAX_REORG_DEPTH } from '../../../chain/core/limits.ts';
 import type { OwnBlock } from '../../../chain/core/own-conflicts.ts';
 import { indexOfKey } from '../../../chain/protocol/authorities.ts';
 import { decodeSignal } from '../../../chain/protocol/miner-signal.ts';
 import type { SignedHeader } from '../../../chain/protocol/types.ts';
 import { decodeAuthored } from '../../../platform/storage/authored.ts';
 import type { CommitRecord } from '../../../platform/storage/commit.ts';
-import type { Store } from '../../../platform/storage/interface.ts';
-import { familyRange, parseKey } from '../../../platform/storage/layout.ts';
+import type { Store, StoreOp } from '../../../platform/storage/interface.ts';
+import { familyRange, metaKey, parseKey } from '../../../platform/storage/layout.ts';
+import { nullIfDamaged } from '../../../platform/storage/store-errors.ts';
 import { fromHex } from '../../../platform/util/bytes.ts';
+import { HEADER_WINDOW } from './archive/window.ts';
 import type { Records } from './stored-records.ts';
 
 /** Placeholder for a signing guard's unreadable block id. */
 const UNREADABLE = new Uint8Array(32);
+/** Holds a u32: up to this height, the database that this one replaced had deleted its guards. */
+const UNGUARDED_KEY = metaKey('unguarded');
 
 export async function readGuards(store: Store, tipHeight: number): Promise<OwnBlock[]> {
   const { from, to } = familyRange('authored');
@@ -54,4 +59,46 @@ export function addStoredGuards(
   }
 
   return own;
+}
+
+/**
+ * Estimates the final height from the newest signing guard when the commit record is lost. Guards are pruned 720 blocks
+ * below the final block.
+ */
+function estimateUnguarded(ownBlocks: readonly OwnBlock[]): number {
+  return Math.max(0, ...ownBlocks.map(({ height }) => height - MAX_REORG_DEPTH));
+}
+
+async function readInheritedHeight(store: Store): Promise<number> {
+  const bytes = await nullIfDamaged(store.get(UNGUARDED_KEY));
+  return bytes?.length === 4 ? new DataView(bytes.buffer, bytes.byteOffset).getUint32(0) : 0;
+}
+
+/** The height up to which guards may have been deleted, in this database or in one that it replaced. */
+async function findUnguardedHeight(
+  store: Store,
+  commit: CommitRecord | null,
+  ownBlocks: readonly OwnBlock[],
+): Promise<number> {
+  const inherited = await readInheritedHeight(store);
+  if (commit === null) return Math.max(inherited, estimateUnguarded(ownBlocks));
+
+  // Release 8637beb also deleted guards below the window during a stall.
+  return Math.max(inherited, commit.finalHeight - MAX_REORG_DEPTH, commit.tipHeight - HEADER_WINDOW);
+}
+
+/** The height up to which a miner must not sign: its blocks are final, or their guards are deleted. */
+export async function findSignedUpTo(
+  store: Store,
+  commit: CommitRecord | null,
+  ownBlocks: readonly OwnBlock[],
+): Promise<number> {
+  return Math.max(commit?.finalHeight ?? 0, await findUnguardedHeight(store, commit, ownBlocks));
+}
+
+/** The record that stands for the deleted guards of `old` in its replacement, whose chain may begin again at genesis. */
+export async function recordUnguardedHeight(old: Store, commit: CommitRecord | null): Promise<StoreOp> {
+  const value = new DataView(new ArrayBuffer(4));
+  value.setUint32(0, await findUnguardedHeight(old, commit, await readGuards(old, 0)));
+  return { type: 'put', key: UNGUARDED_KEY, value: new Uint8Array(value.buffer) };
 }

@@ -3,7 +3,6 @@
 import type { Finality } from '../../../chain/consensus/finality.ts';
 import { ancestorAt, type HeaderNode, linkHeader } from '../../../chain/consensus/header-chain.ts';
 import { ifReadable } from '../../../chain/core/header-archive.ts';
-import { MAX_REORG_DEPTH } from '../../../chain/core/limits.ts';
 import type { OwnBlock } from '../../../chain/core/own-conflicts.ts';
 import { blockId, decode } from '../../../chain/protocol/codec.ts';
 import { Block, type Genesis, type SignedHeader } from '../../../chain/protocol/types.ts';
@@ -16,7 +15,7 @@ import { changesAt } from './archive/records.ts';
 import { HEADER_WINDOW } from './archive/window.ts';
 import { chooseValidTip, findLeftBranch, type LeftBranch, witnessBranch } from './choose-tip.ts';
 import { readWitness } from './deep-fork/records.ts';
-import { addStoredGuards, readGuards } from './guards.ts';
+import { addStoredGuards, findSignedUpTo, readGuards } from './guards.ts';
 import { traceOwnBlocks } from './own-blocks.ts';
 import type { StoredChain } from './restore.ts';
 import { type Damage, noteMissing, type Records, readBodies, readHeaders } from './stored-records.ts';
@@ -127,7 +126,7 @@ export async function loadChain(
   const guards = await readGuards(store, commit?.tipHeight ?? 0);
   const changes = changesAt(finality, root);
   const ownBlocks = addStoredGuards(guards, records, { member, keys }, { commit, changes });
-  const signedUpTo = commit === null ? highestFinal(ownBlocks) : unguardedHeight(commit);
+  const signedUpTo = await findSignedUpTo(store, commit, ownBlocks);
 
   const ignored = [...ignoredIds].map((idHex) => nodes.get(idHex)!);
   const choice = chooseValidTip(nodes, records, { commit, finality, ignored });
@@ -212,18 +211,6 @@ function listMissingBodies(path: readonly HeaderNode[], { bodies }: Records): nu
 }
 
 const NOTHING = { stored: null, snapshotHeights: [], damagedHeights: [], unreadTo: 0, baseHeight: 0 };
-
-/** Guards are deleted below the final block. Release 8637beb also deleted them below the window during a stall. */
-const unguardedHeight = ({ finalHeight, tipHeight }: CommitRecord): number =>
-  Math.max(finalHeight, tipHeight - HEADER_WINDOW);
-
-/**
- * Estimates the final height from the newest signing guard when the commit record is lost. Guards are pruned 720 blocks
- * below the final block.
- */
-function highestFinal(ownBlocks: readonly OwnBlock[]): number {
-  return Math.max(0, ...ownBlocks.map(({ height }) => height - MAX_REORG_DEPTH));
-}
 
 /** The headers that lead to `root`, by id, parents first. */
 function linkAll(root: HeaderNode, headers: Records['headers']): Map<string, HeaderNode> {

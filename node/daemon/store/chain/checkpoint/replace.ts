@@ -12,6 +12,7 @@ import { familyRange, headerKey, heightRange, tipKey } from '../../../../platfor
 import type { StoreLog } from '../../../../platform/storage/level-open.ts';
 import { openLevelStore } from '../../../../platform/storage/level-store.ts';
 import { nullIfDamaged } from '../../../../platform/storage/store-errors.ts';
+import { recordUnguardedHeight } from '../guards.ts';
 
 /** The records that do not follow from the chain. A light node's statements stay behind, since they would have a gap. */
 const KEPT_FAMILIES = ['authored', 'addresses'] as const;
@@ -72,12 +73,15 @@ async function listKeptRecords(store: Store): Promise<StoreOp[]> {
 /** Copies the kept records into the database `next`, which is created if absent. Returns the old one's new path. */
 async function moveAside(dir: string, next: string, log: StoreLog): Promise<string> {
   const commit = await withStore(dir, log, async (old) => {
-    const kept = await listKeptRecords(old);
+    const bytes = await nullIfDamaged(old.get(tipKey()));
+    const last = bytes && decodeCommit(bytes);
+
+    const kept = [...(await listKeptRecords(old)), await recordUnguardedHeight(old, last)];
     await withStore(next, log, (store) => store.write(kept, { sync: true }));
-    return nullIfDamaged(old.get(tipKey()));
+    return last;
   });
 
-  let aside = `${dir}.until-${(commit && decodeCommit(commit))?.tipHeight ?? 0}`;
+  let aside = `${dir}.until-${commit?.tipHeight ?? 0}`;
   while (existsSync(aside)) aside += '.again';
   rename(dir, aside);
   return aside;
