@@ -1,9 +1,10 @@
 /** Which build `testnet start` gives a node, and which bans it lifts; on fake nodes. */
-import { cpSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { run } from '../../node/cli/testing/served-chain.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
+import { identifyFolder } from '../../node/inputs/config/folder-identity.ts';
 import { VERSION } from '../../node/platform/util/version.ts';
 import { type FakeNodes, installFakeNodes } from '../testing/fake-testnet.ts';
 import { stopTestnet } from './control.ts';
@@ -102,6 +103,21 @@ it('gives the choice to no copy, even at the same path, and to no later start', 
 
   await type('up --dir DIR-original');
   expect(await listBuilds()).toEqual(['fake', 'fake']);
+});
+
+it('gives the choice to no backup that is restored in place, which may get the same inode', async () => {
+  await type('start n02 --build OTHER');
+  const running = runningNodes(dir, findTestnet(dir).manifest).values();
+  await stopProcesses([runningMeters(dir), ...running], 0);
+
+  renameSync(dir, `${dir}-backup`);
+  cpSync(`${dir}-backup`, dir, { recursive: true });
+  const path = join(nodeFolder(dir, 'n02'), 'build.json');
+  const { inode } = identifyFolder(`${dir}-backup`);
+  writeFileSync(path, readFileSync(path, 'utf8').replaceAll(inode, identifyFolder(dir).inode));
+
+  await type('start n02 --dir DIR');
+  expect(await listBuilds()).toEqual(['down', 'fake']);
 });
 
 it('keeps the earlier choice if the start fails', async () => {

@@ -1,6 +1,6 @@
 /** Stored state of a testnet's processes. */
 
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import * as z from 'zod';
 import { isMarkedEnded } from '../../node/daemon/testnet-support/stop-marks.ts';
@@ -110,22 +110,27 @@ export function forgetNodeProcess(dir: string, name: string): void {
 }
 
 /** `build.json` in a node's data folder: the checkout or package that it runs from, until the testnet stops. */
-const ChosenBuild = z.object({ root: z.string(), folder: z.object({ inode: z.string() }) });
+const ChosenBuild = z.object({ root: z.string(), origin: z.string() });
 
 const chosenBuildPath = (dir: string, name: string): string => join(processFolder(dir, name), 'build.json');
+
+/** The inode alone is not enough: a folder that is deleted and unpacked again often gets the same one. */
+function identifyOrigin(dir: string): string {
+  return `${identifyFolder(dir).inode}:${statSync(dir, { bigint: true }).birthtimeNs}`;
+}
 
 /** The root folder of the build that was chosen for a node; null if it runs that of whoever starts it. */
 export function readChosenBuild(dir: string, name: string): string | null {
   const chosen = readRecord(dir, chosenBuildPath(dir, name), ChosenBuild);
 
   // A folder that was unpacked at the original's path is still a copy, and must not name code to run.
-  return chosen?.folder.inode === identifyFolder(dir).inode ? chosen.root : null;
+  return chosen?.origin === identifyOrigin(dir) ? chosen.root : null;
 }
 
 export function writeChosenBuild(dir: string, name: string, root: string | null): void {
   requireFolder(dir);
   if (root === null) rmSync(chosenBuildPath(dir, name), { force: true });
-  else writeRecord(dir, chosenBuildPath(dir, name), { root });
+  else writeRecord(dir, chosenBuildPath(dir, name), { root, origin: identifyOrigin(dir) });
 }
 
 export function forgetChosenBuilds({ dir, manifest }: Testnet): void {
