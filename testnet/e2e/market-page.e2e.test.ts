@@ -214,7 +214,7 @@ describe.skipIf(executable === null)('trading in a browser', { timeout: 600_000 
     });
     await page.getByLabel('Energy (Wh)').fill('15');
     await button('Submit order for step 5').click();
-    await form().getByText('This order may already be placed').waitFor();
+    await form().getByText('The node has an order with these terms for step 5.').waitFor();
     await form().getByText('Send it again unchanged').waitFor({ state: 'detached' });
     await page.unrouteAll({ behavior: 'wait' });
 

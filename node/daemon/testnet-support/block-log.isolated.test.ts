@@ -123,6 +123,19 @@ describe('the branches of a testnet', () => {
     expect(await look([['n1', 'n2']])).toContain('dropped c40 b50 n1,n2');
   });
 
+  it("count each loser's own blocks, once", async () => {
+    const losing = grow(COMMON, 'b', 1);
+    follow('n1', grow(losing, 'b', 2));
+    follow('n2', grow(losing, 'r', 1));
+    follow('n3', grow(losing, 'b', 1));
+    for (const name of ['n1', 'n2', 'n3']) follow(name, grow(COMMON, 'a', 20));
+
+    expect((await survey([['n1', 'n2', 'n3']])).flatMap(({ depths }) => depths ?? [])).toEqual([
+      { blocks: 3, nodes: ['n1'] },
+      { blocks: 2, nodes: ['n2', 'n3'] },
+    ]);
+  });
+
   it.each([
     ['the node still has it', 30, true],
     ['finality has deleted its newest blocks', 60, true],
@@ -152,10 +165,12 @@ describe('the branches of a testnet', () => {
     expect((await survey([['n1']]))[1]).toMatchObject({ ...branch, holders: [] });
     log = createBlockLog();
     expect((await survey([['n1']]))[1]).toMatchObject({ ...branch, holders: [] });
-    expect(log.countReorgs({ name: 'n1', reorgs: 0, maxReorgDepth: 0 })).toEqual({
-      reorgs: 1,
-      maxReorgDepth: 3,
-    });
+    // A node that is down reports nothing.
+    for (const own of [0, null])
+      expect(log.countReorgs({ name: 'n1', reorgs: own, maxReorgDepth: own })).toEqual({
+        reorgs: 1,
+        maxReorgDepth: 3,
+      });
   });
 
   it('show the blocks that a wiped node lost, unless the others follow them', async () => {

@@ -63,21 +63,34 @@ function findFollowedTips(
   return [...new Set([...leading, ...held])];
 }
 
-/** By block, the nodes that left it or a block after it: a side's nodes may be on rival tips when it loses. */
+/**
+ * By block, the nodes that left it or a block after it, each with the height of the highest: a side's nodes may be on
+ * rival tips when it loses.
+ */
 function findLeavers(
   blocks: SeenBlocks,
   left: readonly SeenBlock[],
   followed: ReadonlySet<string>,
-): Map<string, string[]> {
-  const leavers = new Map<string, string[]>();
+): Map<string, Map<string, number>> {
+  const leavers = new Map<string, Map<string, number>>();
   for (const tip of left) {
     for (const { hash } of walkBack(blocks, tip.hash)) {
       if (followed.has(hash)) break;
-      leavers.set(hash, [...new Set([...(leavers.get(hash) ?? []), ...tip.leftBy!])].sort());
+
+      const heights = leavers.getOrInsertComputed(hash, () => new Map());
+      for (const name of tip.leftBy!) heights.set(name, Math.max(tip.height, heights.get(name) ?? 0));
     }
   }
 
   return leavers;
+}
+
+function listDepths(
+  heights: ReadonlyMap<string, number>,
+  forkHeight: number,
+): NonNullable<LabBranch['depths']> {
+  const byDepth = Map.groupBy([...heights.keys()].sort(), (name) => heights.get(name)! - forkHeight);
+  return Array.from(byDepth, ([blocks, nodes]) => ({ blocks, nodes })).sort((a, b) => b.blocks - a.blocks);
 }
 
 /**
@@ -105,11 +118,15 @@ export function findBranches(
     if (followers === null && fork === undefined) return;
 
     const isBrief = tip.height === (fork?.height ?? 0) + 1 && !tip.wasBehind;
+    const heights = followers === null ? leavers.get(own.at(-1)!.hash)! : undefined;
+    // A twig's nodes count with the dropped branch that it grew from.
+    const isTwig = heights !== undefined && leavers.has(fork!.hash);
     branches.push({
       fork: fork === undefined ? null : { height: fork.height, hash: fork.hash },
       dropped: followers === null,
       race: followers === null && isBrief,
-      nodes: followers ?? leavers.get(own.at(-1)!.hash)!,
+      nodes: followers ?? [...heights!.keys()].sort(),
+      ...(heights && !isTwig && { depths: listDepths(heights, fork!.height) }),
       ...(followers === null && { holders: [...(tip.keptBy ?? [])].sort() }),
       blocks: own.map(({ height, hash, author }) => ({ height, hash, author })),
     });

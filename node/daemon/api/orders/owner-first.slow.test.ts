@@ -122,7 +122,7 @@ it('warns of a window that its own clock has closed, where the sync status refus
   expect((await buy()).warnings).toBeUndefined();
 
   now.wallMs += 1;
-  expect((await buy()).warnings).toEqual([expect.stringContaining('the orders of step 0 have closed')]);
+  expect((await buy()).warnings).toEqual([expect.stringContaining('step 0 is about to close')]);
 });
 
 it.each([false, true])(

@@ -176,8 +176,9 @@ function listRisks(access: NodeAccess, { order: { step }, shortfall }: Placement
   const deposit = access.sealed === undefined ? '' : ', and can lose its deposit,';
 
   return [
+    // The market clock lags the wall clock, and a node that is behind the chain has refused the order.
     isLate &&
-      `by this node's clock the orders of step ${step} have closed, so this one may expire; the node may be behind the chain`,
+      `step ${step} is about to close, so this order expires unless one of the next blocks includes it`,
     shortfall !== null &&
       `${shortfall.message}; the order is dropped${deposit} unless a payment is mined before step ${step} opens`,
     meterFault !== null &&

@@ -3,7 +3,7 @@
 import { readAdmission } from '../../../chain/market/rules/joining.ts';
 import { checkTransactionVersion } from '../../../chain/market/rules/upgrade.ts';
 import { openSteps, orderWindow, stepsPerDay } from '../../../chain/market/windows.ts';
-import { createBody, kindOf, transactionIdHex } from '../../../chain/protocol/codec.ts';
+import { bodyRoot, createBody, kindOf, transactionIdHex } from '../../../chain/protocol/codec.ts';
 import { type Signer, transactionMessage, verifySignature } from '../../../chain/protocol/signing.ts';
 import type { Transaction, TransactionBody, Upgrade } from '../../../chain/protocol/types.ts';
 import { rulesOfState, stateVersion } from '../../../chain/protocol/versions.ts';
@@ -236,6 +236,7 @@ function describeDecree(access: NodeAccess, file: DecreeFile): Decree {
   return {
     status: missing === 0 ? 'pending' : 'partly-signed',
     id: missing === 0 ? transactionIdHex(transaction) : null,
+    action: bodyRoot(body).toHex(),
     ...summariseDecree(body),
     ...buildEarliestStep(access, body),
     step: body.step,

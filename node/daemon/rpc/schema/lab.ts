@@ -80,6 +80,12 @@ function labBranch() {
       .boolean()
       .describe('one block that was dropped at once, as when two miners find a block at the same time'),
     nodes: z.array(nodeName()).describe('those that follow it, or that dropped it'),
+    depths: z
+      .array(z.strictObject({ blocks: uint32(), nodes: z.array(nodeName()) }))
+      .optional()
+      .describe(
+        'of a branch that was dropped from a followed one: how many blocks each node dropped, most first',
+      ),
     holders: z.array(nodeName()).optional().describe('of a dropped branch: the nodes that still store it'),
     blocks: z
       .array(z.strictObject({ height: uint32(), hash: hash(), author: accountName().nullable() }))

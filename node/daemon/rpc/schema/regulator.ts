@@ -165,6 +165,7 @@ function decree() {
   return z.strictObject({
     status: z.enum(['pending', 'partly-signed']),
     id: hash().nullable().describe('transaction id; null while signatures are missing'),
+    action: hash().optional().describe('its `action` in regulator_listActions, which no signature changes'),
     kind: text(40),
     step: uint32().describe('must be included before this step starts'),
     sequence: uint(0xffff),

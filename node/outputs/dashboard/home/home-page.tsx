@@ -68,7 +68,7 @@ function Cards({ voice, home }: { voice: HomeLocale; home: HomeDocument }) {
           <OweCard voice={voice} account={account} />
         )}
         {latest && energy && <EnergyCard voice={voice} month={latest} energy={energy} />}
-        <HoursCard voice={voice} prices={home.prices} />
+        {!run && <HoursCard voice={voice} prices={home.prices} />}
         {!run && <InvoicesCard voice={voice} months={months} />}
         {!run && texts.length === 0 && tasks}
       </div>

@@ -4,6 +4,7 @@ import { many } from './many.ts';
 export const billing = {
   previous: 'Previous month',
   next: 'Next month',
+  showLatest: 'Show the latest month',
   refresh: 'Refresh',
   statements: 'Statements',
   complete:

@@ -13,6 +13,12 @@ export const ledger = {
   matches: (what: string) => `Matches for "${what}"`,
   moreMatches: 'There may be more matches; type more digits.',
   notFound: (what: string) => `No results for "${what}".`,
+  senders: {
+    oracle: (name: string) =>
+      `"${name}" is how the ledger names an oracle, which reports the wholesale price and the temperature. An oracle has no account; its reports are the observations in the blocks.`,
+    newcomer:
+      '"newcomer" is how the ledger names a household that asks to join. It has no account until it is admitted; the Regulator page lists the pending registrations.',
+  },
   newest: 'Latest',
   older: 'Older',
   newer: 'Newer',
@@ -73,6 +79,7 @@ export const ledger = {
   actions: 'Regulator actions',
   bytes: 'Bytes',
   account: 'Account',
+  sender: 'Sender',
   depth: 'Depth',
   fork: 'Fork',
   left: 'Removed',
@@ -134,12 +141,13 @@ export const ledger = {
   proven: 'Proof verified.',
   provenFinal: 'The block is final: more than two thirds of the miners have confirmed it twice.',
   notProvenFinal: (miners: readonly string[]) =>
-    `Not shown to be final: this proof rests on ${many(String(miners.length), 'miner')} (${miners.join(', ')}). More than two thirds of the miners must confirm a block twice.`,
+    `Not shown to be final: this proof rests on ${many(String(miners.length), 'miner')}: ${miners.join(', ')}. More than two thirds of the miners must confirm a block twice.`,
   unprovenQuorum: (quorum: number, miners: number) =>
     `Not shown to be final: ${quorum} of ${miners} miners confirmed this, but the proof does not show that the change to this lower quorum was final. The block may be on an abandoned branch. Update this node, then verify again.`,
   community: 'Verified against this genesis root. Compare it with a copy from a trusted source:',
   provenBy: (headers: string, ms: string) =>
     `Checked proof of work and signatures of ${many(headers, 'header')}, and the Merkle branch (${ms} ms); block`,
+  provenBefore: 'The unchanged proof showed:',
   refused: 'Proof rejected.',
   otherItem: 'The node sent a proof of something other than what this page asked for.',
   openTrade: 'Trade',

@@ -46,6 +46,8 @@ export const live = {
   deliveryEnds: (time: string) => `ends in ${time}`,
   readingsEnd: (time: string) => `readings due in ${time}`,
   recent: 'Latest trades',
+  followTrades: 'Newest',
+  olderTrades: 'Older trades, by step',
   noTradesYet: 'No trades yet. Trades appear once the first step stops taking orders.',
   tradesCounted: (trades: string) => many(trades, 'trade'),
 } as const;

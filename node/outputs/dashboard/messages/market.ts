@@ -78,6 +78,12 @@ export const market = {
   sending: 'Submitting …',
   unanswered: (step: number) =>
     `This order may already be placed, so repeating it keeps step ${step}. If you change a field, you submit a new order.`,
+  arrived: (step: number) => `The node has an order with these terms for step ${step}.`,
+  repeatOnce: 'Repeating this order places it at most once. To submit a new one, change a field.',
+  causes: {
+    TX_WINDOW_CLOSED: (step: number) => `Step ${step} had closed, so nothing was placed.`,
+    TX_WINDOW_NOT_OPEN: (step: number) => `Step ${step} had not opened yet, so nothing was placed.`,
+  } as Partial<Record<string, (step: number) => string>>,
   remedies: {
     ORDER_BOTH_SIDES:
       "You cannot buy and sell in one step. Your own and your home's orders can be cancelled below, but a negotiated trade cannot.",
@@ -121,6 +127,7 @@ export const market = {
     dropped: 'It was dropped.',
   },
   fill: (energy: string, price: string) => `It traded ${energy} at ${price}.`,
+  tooLate: 'It was too late to cancel the order.',
   lateCancel: 'The table shows what became of the order.',
   sentBefore: (step: string, terms: string) =>
     `Already submitted for ${step}: ${terms}. Nothing new was placed.`,

@@ -4,7 +4,8 @@ import { many } from './many.ts';
 export const nodes = {
   find: 'Find a node',
   select: 'Select',
-  unknown: (name: string) => `This testnet has no node "${name}". Enter a name, a member id or a peer id.`,
+  unknown: (name: string) =>
+    `This testnet has no node "${name}". Enter a name, a range such as n01-n03, a member id or a peer id.`,
   halves: 'Split in halves',
   halvesHint: 'Partition the network into two sides with equal numbers of miners',
   ended: 'This run has ended. To inject faults, start a testnet with',

@@ -52,7 +52,8 @@ export const prices = {
   verify: 'Recompute and verify',
   verified: (predictions: string, steps: string, time: string) =>
     `Recomputed ${many(predictions, 'prediction')} for ${many(steps, 'step')} in ${time}.`,
-  issuedStep: 'Issued after',
-  firstTarget: 'First target',
+  issuedStep: 'Issued after step',
+  firstTarget: 'First predicted step',
+  targetStart: 'Its start',
   inputs: 'Inputs',
 } as const;

@@ -1,6 +1,8 @@
 /** Text of the regulator page. */
 import { many } from './many.ts';
 
+const TRADES_STAND = 'Negotiated trades that are already on the chain stand, and are billed.';
+
 export const regulator = {
   title: 'Regulator',
   objective: 'Objective',
@@ -32,7 +34,8 @@ export const regulator = {
   sharing: (key: string, charges: string, vat: string, isProtected: boolean, reserve: string) =>
     `Netting uses the ${key} key. Charges on shared energy: ${charges} plus ${vat} VAT. Loss protection is ${isProtected ? 'on' : 'off'}. The fund refunds its balance above ${reserve} daily.`,
   keys: (threshold: string, keys: string, steps: string) =>
-    `A policy change requires ${threshold} of ${many(keys, 'key')} and takes effect after ${many(steps, 'step')}.`,
+    `A policy change requires ${threshold} of ${many(keys, 'key')}, and takes effect ${many(steps, 'step')} after the last step that already takes orders.`,
+  proposedNow: (step: string) => `One that is proposed now begins in step ${step}.`,
   pending: (step: string, objective: string) => `From step ${step}: ${objective}`,
   incentives: 'Announced levies and rewards',
   incentivesHint:
@@ -111,7 +114,7 @@ export const regulator = {
     admit: (neighbourhood: number, connection: string, credit: string) =>
       `It becomes a member in neighbourhood ${neighbourhood}, with a connection of ${connection} and a credit limit of ${credit}.`,
     suspend: (member: string, fromStep: number, untilStep: number) =>
-      `${member} cannot trade from step ${fromStep} at the earliest, and can trade again in step ${untilStep}.`,
+      `${member} cannot trade from step ${fromStep} at the earliest, and can trade again in step ${untilStep}. ${TRADES_STAND}`,
     expel: (member: string, fromStep: number) =>
       `${member} is expelled for good, in step ${fromStep} at the earliest. Until then, "Lift sanctions" cancels it.`,
     lift: (member: string) => `This ends the suspension of ${member}.`,
@@ -132,8 +135,11 @@ export const regulator = {
     repeated: (action: string) =>
       `This repeated a request whose answer was lost, and that action is over: ${action}. To sign it anew, reload the page and send it again.`,
     needs: (missing: number, step: number) =>
-      `It needs ${many(String(missing), 'more signature')} before step ${step} begins.`,
-    cosign: 'The next signer runs:',
+      `It needs ${many(String(missing), 'more signature')} ${missing > 1 ? "besides this node's " : ''}before step ${step} begins.`,
+    cosign: 'Command for the next signer',
+    refused: (action: string, reason: string) =>
+      `This action can no longer be cosigned: ${action}. ${reason} If it is still wanted, sign it again.`,
+    tradesStand: TRADES_STAND,
   },
   details: 'Details',
   balanceChange: 'Change of balance',

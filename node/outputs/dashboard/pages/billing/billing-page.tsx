@@ -10,7 +10,7 @@ import { finalSteps, type Period, spanText } from '../../../billing/period.ts';
 import { type Bill, isInvoiced, type MonthReading, readBills } from '../../../billing/statements/bills.ts';
 import { Button } from '../../app/button.tsx';
 import { useHomes } from '../../app/names.ts';
-import { AccountLink, Await, Figure, Panel, Table } from '../../app/parts.tsx';
+import { AccountLink, Await, Failure, Figure, Panel, Table } from '../../app/parts.tsx';
 import { setQuery, usePageQuery } from '../../app/urls.ts';
 import { messages } from '../../messages.ts';
 import { call, type RpcFailure } from '../../rpc/client.ts';
@@ -22,8 +22,20 @@ import { InvoicedMonth } from './invoiced-month.tsx';
 const text = messages.billing;
 
 export default function BillingPage() {
-  const month = usePageQuery().get('month') ?? undefined;
+  const month = usePageQuery().get('month') || undefined;
   const period = useRpc('billing_getPeriod', { month });
+
+  // Asking again cannot help with a month that the community does not have.
+  if (['DATE_INVALID', 'RPC_INVALID_PARAMS'].includes(period.error?.code ?? '')) {
+    return (
+      <>
+        <h1>{messages.pages.billing}</h1>
+        <Failure failure={period.error} />
+        <Link href="/billing">{text.showLatest}</Link>
+      </>
+    );
+  }
+
   return (
     <>
       <h1>{messages.pages.billing}</h1>

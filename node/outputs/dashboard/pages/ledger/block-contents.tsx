@@ -38,7 +38,7 @@ function Transactions({ block }: { block: Block }) {
           { title: text.id, cell: ({ id }) => <HashLink what="tx" hash={id} /> },
           { title: messages.live.kind, cell: ({ kind }) => inWords(kind) },
           { title: messages.app.step, numeric: true, cell: ({ step }) => count(step) },
-          { title: text.account, cell: ({ account }) => <AccountLink account={account} /> },
+          { title: text.sender, cell: ({ account }) => <AccountLink account={account} /> },
           { title: text.bytes, numeric: true, cell: ({ sizeBytes }) => count(sizeBytes) },
         ]}
       />

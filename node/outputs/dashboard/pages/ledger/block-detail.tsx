@@ -2,16 +2,16 @@
 import { type UseQueryResult, useQuery } from '@tanstack/react-query';
 import { Link } from 'wouter';
 import { parseBlockName } from '../../../../daemon/rpc/block-names.ts';
+import { Copyable } from '../../app/copyable.tsx';
 import { AccountLink, Await, HashLink } from '../../app/parts.tsx';
 import { ledgerHref } from '../../app/urls.ts';
 import { clock, count } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { call, RpcFailure } from '../../rpc/client.ts';
 import { type Block, BlockContents } from './block-contents.tsx';
-import { Copyable } from './copyable.tsx';
 import { DetailPage } from './detail-page.tsx';
 import { Fields } from './fields.tsx';
-import { MainChainLink, MissingBlock } from './missing-block.tsx';
+import { MainChainLink, MissingBlock, Replacement } from './missing-block.tsx';
 
 const text = messages.ledger;
 const DATE = new Intl.DateTimeFormat('en-GB', { timeZone: 'UTC', dateStyle: 'medium' });
@@ -75,7 +75,7 @@ function Neighbours({ block: { height, parent, mainChain, asOf } }: { block: Blo
   );
 }
 
-function OffChain({ block: { height, refusal, asOf } }: { block: Block }) {
+function OffChain({ block: { hash, height, refusal, asOf } }: { block: Block }) {
   return (
     <div className="notice" role="status">
       {refusal === undefined ? (
@@ -87,6 +87,7 @@ function OffChain({ block: { height, refusal, asOf } }: { block: Block }) {
           <strong>{text.refusedBlock(refusal.rule)}</strong> <code>{refusal.message}</code>
         </p>
       )}
+      <Replacement hash={hash} />
       <p>
         <MainChainLink height={height} tipHeight={asOf.height} />
       </p>

@@ -1,6 +1,7 @@
 /** Says why this node lacks a block, and leads to a node that has it. */
 import { Link } from 'wouter';
 import { parseHeight, parseIdPrefix } from '../../../../daemon/rpc/block-names.ts';
+import { Copyable } from '../../app/copyable.tsx';
 import { useDisplayName } from '../../app/names.ts';
 import { listOthers } from '../../app/outage.tsx';
 import { ledgerHref } from '../../app/urls.ts';
@@ -11,7 +12,6 @@ import type { RpcFailure } from '../../rpc/client.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import { type Testnet, useTestnet } from '../../rpc/testnet.ts';
 import { listRunningFullNodes, locateBlock, type Whereabouts } from './block-holders.ts';
-import { Copyable } from './copyable.tsx';
 import { DetailPage } from './detail-page.tsx';
 
 const text = messages.ledger.missing;
@@ -52,6 +52,19 @@ export function MainChainLink({ height, tipHeight }: { height: number; tipHeight
   );
 }
 
+/** When this node dropped a block from its main chain; nothing if it never had the block there. */
+export function Replacement({ hash }: { hash: string }) {
+  const displayName = useDisplayName();
+  const left = useRpc('chain_getReorgs', { limit: 1, orphan: hash, blocks: true }).data?.[0];
+  const orphan = left?.blocks?.find((block) => block.hash.startsWith(hash));
+  if (left === undefined || orphan === undefined) return null;
+
+  const { height, author } = orphan;
+  return (
+    <p>{orphanText.replaced(count(height), displayName(author), clock(left.atMs), count(left.forkHeight))}</p>
+  );
+}
+
 function explainAbsence(failure: RpcFailure, isHash: boolean, found: Whereabouts, tipHeight: number): string {
   const { height, isDropped, holders } = found;
   if (isDropped) return holders.length > 0 ? text.dropped : text.deleted;
@@ -66,7 +79,6 @@ export function MissingBlock({ id, failure }: { id: string; failure: RpcFailure 
   const isHash = parseHeight(id) === null;
   const name = isHash ? parseIdPrefix(id)! : id;
   const { data: testnet, isFetched } = useTestnet();
-  const displayName = useDisplayName();
   const tipHeight = useRpc('chain_getInfo', {}).data?.height;
   const reorgs = useRpc('chain_getReorgs', isHash ? { limit: 1, orphan: name, blocks: true } : { limit: 1 });
   const isReady = isFetched && reorgs.isFetched && tipHeight !== undefined;
@@ -94,16 +106,7 @@ export function MissingBlock({ id, failure }: { id: string; failure: RpcFailure 
           <p>
             <strong>{explainAbsence(failure, isHash, found, tipHeight)}</strong>
           </p>
-          {left && orphan && (
-            <p>
-              {orphanText.replaced(
-                count(orphan.height),
-                displayName(orphan.author),
-                clock(left.atMs),
-                count(left.forkHeight),
-              )}
-            </p>
-          )}
+          {isHash && <Replacement hash={name} />}
           {testnet !== undefined && others.length > 0 && (
             <p>
               {mayBeOld || failure.code === 'HISTORY_NOT_KEPT' ? text.tryOn : text.openOn}{' '}

@@ -2,11 +2,13 @@
 import { useEffect, useRef, useState } from 'react';
 import { AGGREGATOR, accountFromName, GRID_NAME } from '../../../../chain/protocol/accounts.ts';
 import type { ParamsInput } from '../../../../daemon/rpc/schema/methods.ts';
+import { useDisplayName } from '../../app/names.ts';
 import { describeFailure, HashLink, Notice } from '../../app/parts.tsx';
 import { count } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { call, RpcFailure } from '../../rpc/client.ts';
 import type { AskedItem } from './asked-item.ts';
+import type { Facts } from './facts.ts';
 import { Values } from './values.tsx';
 import type { ProofVerdict } from './verify.ts';
 
@@ -45,7 +47,10 @@ async function prepare(asked: Asked): Promise<[Asked, AskedItem]> {
 type State =
   { at: 'idle' } | { at: 'working' } | { at: 'done'; verdict: ProofVerdict } | { at: 'failed'; why: string };
 
-export function ProofCheck({ asked, atOnce = false }: { asked: Asked; atOnce?: boolean }) {
+/** With `keepsFacts`, the last proven facts stay below a tampered proof, for a page that has nothing else. */
+export function ProofCheck(given: { asked: Asked; atOnce?: boolean; keepsFacts?: boolean }) {
+  const { asked, atOnce = false, keepsFacts = false } = given;
+  const [facts, setFacts] = useState<Facts>();
   const [state, setState] = useState<State>({ at: 'idle' });
   const key = JSON.stringify(asked);
   const lastCheck = useRef(0);
@@ -70,6 +75,10 @@ export function ProofCheck({ asked, atOnce = false }: { asked: Asked; atOnce?: b
     if (atOnce) void verify(false);
   }, [key, atOnce]);
 
+  const verdict = state.at === 'done' ? state.verdict : undefined;
+  if (verdict?.ok && verdict.facts !== facts) setFacts(verdict.facts);
+  const isTampered = verdict?.ok === false && verdict.changed !== null;
+
   // The buttons can be the last thing on the screen, so the verdict that one of them asked for is brought into view.
   const proof = useRef<HTMLDivElement>(null);
   useEffect(() => {
@@ -89,12 +98,19 @@ export function ProofCheck({ asked, atOnce = false }: { asked: Asked; atOnce?: b
       </p>
       {state.at === 'working' && <p role="status">{text.verifying}</p>}
       {state.at === 'failed' && <Notice tone="bad">{state.why}</Notice>}
-      {state.at === 'done' && <VerdictView verdict={state.verdict} />}
+      {verdict && <VerdictView verdict={verdict} />}
+      {keepsFacts && isTampered && facts && (
+        <>
+          <p>{text.provenBefore}</p>
+          <Values of={facts} />
+        </>
+      )}
     </div>
   );
 }
 
 function VerdictView({ verdict }: { verdict: ProofVerdict }) {
+  const displayName = useDisplayName();
   if (!verdict.ok) {
     return (
       <div role="status" className="notice bad" data-verdict="refused">
@@ -118,7 +134,7 @@ function VerdictView({ verdict }: { verdict: ProofVerdict }) {
           <strong>
             {verdict.unprovenQuorum
               ? text.unprovenQuorum(verdict.unprovenQuorum.quorum, verdict.unprovenQuorum.miners)
-              : text.notProvenFinal(verdict.witnesses)}
+              : text.notProvenFinal(verdict.witnesses.map(displayName))}
           </strong>
         )}
       </p>

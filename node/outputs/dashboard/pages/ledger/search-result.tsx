@@ -17,6 +17,8 @@ import { readSearch } from './read-search.ts';
 const text = messages.ledger;
 /** Digits beyond the typed ones, which tell the candidates apart. */
 const FURTHER_DIGITS = 10;
+/** No name or id is longer, and the node refuses a much longer text. */
+const MAX_QUERY_LENGTH = 100;
 
 type Found = Result<'chain_search'>;
 
@@ -29,19 +31,30 @@ function locateMatch({ kind, id, blockHeight, settlement }: Found['items'][numbe
 
 /** Needs `query` as its key, or it would open the previous match while it searches. */
 export function SearchResult({ query, kind }: { query: string; kind?: 'block' }) {
+  const isTooLong = query.length > MAX_QUERY_LENGTH;
+  const shown = isTooLong ? `${query.slice(0, MAX_QUERY_LENGTH / 4)}…` : query;
   const wanted = readSearch(query);
   // Not cached, because `latest` soon names another block.
-  const search = useQuery({ ...readOf('chain_search', { ...wanted, ...(kind && { kind }) }), gcTime: 0 });
+  const search = useQuery({
+    ...readOf('chain_search', { ...wanted, ...(kind && { kind }) }, { enabled: !isTooLong }),
+    gcTime: 0,
+  });
   return (
-    <DetailPage title={text.searchTitle(query)}>
-      <Await query={search}>{(found) => <Matches query={wanted.query} found={found} />}</Await>
+    <DetailPage title={text.searchTitle(shown)}>
+      {isTooLong ? (
+        <NoMatch query={shown} notes="" />
+      ) : (
+        <Await query={search}>{(found) => <Matches query={wanted.query} found={found} />}</Await>
+      )}
     </DetailPage>
   );
 }
 
-/** The page of a name that only the dashboard shows: one of the community's accounts, or a statement's number. */
+/** The page of a name that only the dashboard shows: one of the community's accounts, the regulator, or a statement's number. */
 function locateName(query: string): string | undefined {
   const wanted = query.toLowerCase();
+  if (wanted === 'regulator') return '/regulator';
+
   const [account] =
     Object.entries(messages.accounts).find((names) => names.some((name) => name.toLowerCase() === wanted)) ??
     [];
@@ -49,6 +62,13 @@ function locateName(query: string): string | undefined {
 
   const [, month, member] = /^(\d{4}-\d\d)-(\d{4,5})$/.exec(query) ?? [];
   return month && `/billing?month=${month}&id=p-${member}`;
+}
+
+/** Explains a sender of transactions that has no page. */
+function explainSender(query: string): string | undefined {
+  const name = query.toLowerCase();
+  if (/^oracle-\d+$/.test(name)) return text.senders.oracle(name);
+  return name === 'newcomer' ? text.senders.newcomer : undefined;
 }
 
 /** Opens what the node's search does not know, such as a block that only other nodes of the testnet have, or had. */
@@ -64,7 +84,7 @@ function NoMatch({ query, notes }: { query: string; notes: string }) {
 
   return (
     <p className="notice" role="alert">
-      {text.notFound(query)} {notes || text.searchHint}
+      {explainSender(query) ?? `${text.notFound(query)} ${notes || text.searchHint}`}
     </p>
   );
 }

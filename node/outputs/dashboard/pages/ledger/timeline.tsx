@@ -90,7 +90,7 @@ export function Mempool() {
                     title: `${text.received} (UTC)`,
                     cell: ({ receivedMs }) => receivedMs && clockCell(receivedMs),
                   },
-                  { title: text.account, cell: ({ account }) => <AccountLink account={account} /> },
+                  { title: text.sender, cell: ({ account }) => <AccountLink account={account} /> },
                   { title: messages.app.step, numeric: true, cell: ({ step }) => count(step) },
                   { title: text.content, wrap: true, cell: (row) => describeTransaction(row, formats) },
                 ]}

@@ -1,10 +1,10 @@
 /** One transaction, its timeline and its proof. */
 import { describeSource, describeTransaction } from '../../../../daemon/rpc/timeline-text.ts';
+import { Copyable } from '../../app/copyable.tsx';
 import { AccountLink, Await } from '../../app/parts.tsx';
 import { count } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';
-import { Copyable } from './copyable.tsx';
 import { DetailPage } from './detail-page.tsx';
 import { Fields } from './fields.tsx';
 import { ProofCheck } from './proof-check.tsx';
@@ -29,7 +29,7 @@ export function TransactionDetail({ id }: { id: string }) {
               <Fields
                 fields={[
                   [
-                    text.account,
+                    text.sender,
                     transaction ? <AccountLink key="account" account={transaction.account} /> : '–',
                   ],
                   [messages.app.step, transaction ? count(transaction.step) : '–'],

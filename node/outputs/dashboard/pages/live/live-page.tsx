@@ -3,10 +3,10 @@
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { nameFigure } from '../../app/figures.ts';
 import { LeviedPrice } from '../../app/levied-price.tsx';
-import { AccountLink, Await, Figure, Figures, HashLink, Panel, StepChoice, Table } from '../../app/parts.tsx';
+import { Await, Figure, Figures, Panel, StepChoice } from '../../app/parts.tsx';
 import { RangeHeading } from '../../app/range.tsx';
 import { stepOf, usePageQuery } from '../../app/urls.ts';
-import { calendar, count, energy, money, price, share, wholesalePrice } from '../../format.ts';
+import { calendar, energy, money, price, share, wholesalePrice } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useEnding, useOpeningStep } from '../../rpc/ended.ts';
 import { useAnnouncedLevies } from '../../rpc/levies.ts';
@@ -15,6 +15,7 @@ import { DayPanel, OutcomeFigures, OutcomeNotes } from '../outcome.tsx';
 import { WorseOffHomes } from '../worse-off.tsx';
 import { AllFigures } from './all-figures.tsx';
 import { EnergyFlows } from './energy-flows.tsx';
+import { NewestTrades } from './newest-trades.tsx';
 import { NodesAtWork } from './nodes-at-work.tsx';
 import { newestSettledStep } from './settled-step.ts';
 import { sharedSum } from './shared-sum.ts';
@@ -137,29 +138,5 @@ function Prices() {
         href={`/prices?explain=${next.step}`}
       />
     </>
-  );
-}
-
-function NewestTrades() {
-  const trades = useRpc('market_listTrades', { limit: 6 });
-  return (
-    <Await query={trades}>
-      {({ items }) => (
-        <Table
-          caption={text.recent}
-          rows={items}
-          keyOf={(trade) => trade.id}
-          empty={text.noTradesYet}
-          columns={[
-            { title: messages.app.step, numeric: true, cell: (trade) => count(trade.step) },
-            { title: text.from, cell: (trade) => <AccountLink account={trade.seller} /> },
-            { title: text.to, cell: (trade) => <AccountLink account={trade.buyer} /> },
-            { title: text.energy, unit: 'kWh', value: (trade) => trade.energyWh },
-            { title: text.price, unit: 'ct/kWh', value: (trade) => trade.priceMicroEurPerKwh },
-            { title: messages.market.receipt, cell: (trade) => <HashLink what="trade" hash={trade.id} /> },
-          ]}
-        />
-      )}
-    </Await>
   );
 }

@@ -57,9 +57,9 @@ function Neighbourhoods(given: { members: readonly Member[]; step: Result<'marke
   const trades = useTrades(step);
   const zones = useMemo(() => zonesOf(members), [members]);
   const flows = useMemo(() => flowsOf(members, trades.data ?? []), [members, trades.data]);
-  const chosen = query.get('zone');
-  const shown =
-    chosen === null ? members : members.filter(({ neighbourhood }) => String(neighbourhood) === chosen);
+  // An address that names no neighbourhood of this community shows them all.
+  const chosen = [...zones.keys()].find((zone) => String(zone) === query.get('zone')) ?? null;
+  const shown = chosen === null ? members : members.filter(({ neighbourhood }) => neighbourhood === chosen);
   const nameOf = (zone: number) => zones.get(zone)?.name ?? text.zone(zone);
   return (
     <div className="grid">
@@ -68,14 +68,14 @@ function Neighbourhoods(given: { members: readonly Member[]; step: Result<'marke
           members={members}
           zones={zones}
           flows={flows}
-          chosen={chosen === null ? null : Number(chosen)}
+          chosen={chosen}
           onChoose={(zone) => setQuery({ zone: zone === null ? null : String(zone) }, 'replace')}
         />
       </Panel>
       <Panel title={text.flows}>
         <Await query={trades}>{() => <FlowTable flows={flows} nameOf={nameOf} />}</Await>
       </Panel>
-      <Panel title={chosen === null ? text.members : `${text.members}: ${nameOf(Number(chosen))}`}>
+      <Panel title={chosen === null ? text.members : `${text.members}: ${nameOf(chosen)}`}>
         <Table
           caption={text.members}
           rows={shown}

@@ -2,11 +2,11 @@
 import { useRef, useState } from 'react';
 import { Link } from 'wouter';
 import { useSearch } from 'wouter/use-browser-location';
-import { warnOfLimit, warnOfLoss } from '../../../../daemon/rpc/limit-warning.ts';
+import { warnOfLoss } from '../../../../daemon/rpc/limit-warning.ts';
 import { Notice } from '../../app/parts.tsx';
 import { TokenNote } from '../../app/token.tsx';
 import { setQuery } from '../../app/urls.ts';
-import { cents, communityFormats, money, price } from '../../format.ts';
+import { communityFormats, money, price } from '../../format.ts';
 import { Confirm, OnceButton } from '../../forms/controls.tsx';
 import { NumberField } from '../../forms/fields.tsx';
 import { readNumber, writeNumber } from '../../forms/read-number.ts';
@@ -14,8 +14,8 @@ import { handleSubmit, useSubmission } from '../../forms/submission.ts';
 import { messages } from '../../messages.ts';
 import { useAnnouncedLevies } from '../../rpc/levies.ts';
 import { chooseOrderStep, type OpenStep } from './open-steps.ts';
-import { OrderFailure } from './order-failure.tsx';
-import { nameStep, OrderResult } from './order-result.tsx';
+import { OrderFailure, UnansweredOrder } from './order-failure.tsx';
+import { nameStep, OrderResult, warnOfUnit } from './order-result.tsx';
 import { hasTerms, isStepRefusal, listUnanswered, type Order, sendOrder, type Terms } from './submission.ts';
 
 const text = messages.market;
@@ -115,8 +115,7 @@ function Fields({ draft, onChange }: { draft: Draft; onChange: (next: Draft) => 
 
 /** Warns of a limit that is in the wrong unit, or worse than the grid's price in that step. */
 function LimitWarnings({ terms, target: { tariff } }: { terms: Terms; target: OpenStep }) {
-  const unit = communityFormats().priceUnit;
-  const wrongUnit = warnOfLimit(terms.limitMicroEurPerKwh, tariff, { unit, isCents: true, format: cents });
+  const wrongUnit = warnOfUnit(terms.limitMicroEurPerKwh, tariff);
   const loss = warnOfLoss(terms, tariff, { price, money });
 
   return (
@@ -143,7 +142,8 @@ function OtherSteps({ steps, onChoose }: { steps: readonly OpenStep[]; onChoose:
 
 /** Sends orders, and asks first about one that can lose much. */
 function useOrders(target: OpenStep | undefined, chosen: string | null) {
-  const { attempt, isSending, isSpent, submit, release } = useSubmission(sendOrder);
+  const submission = useSubmission(sendOrder);
+  const { attempt, isSending, isSpent, submit, release } = submission;
   const [asked, setAsked] = useState<Order | null>(null);
 
   // Choosing another step is an edit. The clock's move to another one is not, because it can fall between two presses.
@@ -178,7 +178,7 @@ function useOrders(target: OpenStep | undefined, chosen: string | null) {
     </Confirm>
   );
 
-  return { attempt, isSending, isLocked, release, send, question };
+  return { submission, isLocked, send, question };
 }
 
 export function OrderForm({ open, shown }: { open: readonly OpenStep[]; shown: number }) {
@@ -192,7 +192,8 @@ export function OrderForm({ open, shown }: { open: readonly OpenStep[]; shown: n
   const repeated = terms && listUnanswered().find((order) => hasTerms(order, terms));
   const target = repeated?.target ?? chooseOrderStep(open, Number(chosen ?? shown));
   const order = terms && target && { terms, target };
-  const { attempt, isSending, isLocked, release, send, question } = useOrders(target, chosen);
+  const { submission, isLocked, send, question } = useOrders(target, chosen);
+  const { attempt, isSending, release } = submission;
   const others = open.filter(({ step }) => step !== attempt?.terms.target.step);
 
   // The focus leaves a button that is about to disappear.
@@ -230,13 +231,18 @@ export function OrderForm({ open, shown }: { open: readonly OpenStep[]; shown: n
         </p>
       )}
       {attempt?.failure && (
-        <OrderFailure order={attempt.terms} failure={attempt.failure} isOpen={others.length < open.length}>
+        <OrderFailure
+          of={submission}
+          order={attempt.terms}
+          failure={attempt.failure}
+          isOpen={others.length < open.length}
+        >
           {isStepRefusal(attempt.failure) && (
             <OtherSteps steps={others} onChoose={(other) => sendFromButton(other, String(other.step))} />
           )}
         </OrderFailure>
       )}
-      {repeated && !isSending && <Notice>{text.unanswered(repeated.target.step)}</Notice>}
+      {repeated && !isSending && <UnansweredOrder order={repeated} />}
       {order && !isLocked && <LimitWarnings {...order} />}
       <TokenNote />
       <p className="order-step">

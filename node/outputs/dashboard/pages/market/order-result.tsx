@@ -1,9 +1,9 @@
 /** What has become of the order that the form has sent. */
 
-import { warnOfLoss } from '../../../../daemon/rpc/limit-warning.ts';
+import { warnOfLimit, warnOfLoss } from '../../../../daemon/rpc/limit-warning.ts';
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { HashLink, Notice } from '../../app/parts.tsx';
-import { calendar, energy, money, price, toSentence } from '../../format.ts';
+import { calendar, cents, communityFormats, energy, money, price, toSentence } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import type { OpenStep } from './open-steps.ts';
@@ -18,10 +18,18 @@ const LOST: readonly Listed['state'][] = ['expired', 'dropped'];
 
 export const nameStep = ({ step, calendarMs }: OpenStep): string => text.stepAt(step, calendar(calendarMs));
 
-function describeState({ state, filledWh, priceMicroEurPerKwh, note }: Listed): string {
+export function describeState({ state, filledWh, priceMicroEurPerKwh, note }: Listed): string {
   const fill = filledWh ? text.fill(energy(filledWh), price(priceMicroEurPerKwh!)) : '';
   return [text.states[state], fill, note && toSentence(note)].filter(Boolean).join(' ');
 }
+
+/** The warning for a limit that seems to be in another unit than the form's, else null. */
+export const warnOfUnit = (limitMicroEurPerKwh: number, tariff: OpenStep['tariff']): string | null =>
+  warnOfLimit(limitMicroEurPerKwh, tariff, {
+    unit: communityFormats().priceUnit,
+    isCents: true,
+    format: cents,
+  });
 
 export function OrderResult({ order, answer }: { order: Order; answer: Result<'market_submitOrder'> }) {
   const listed = useRpc('market_listOrders', { step: answer.step, placedBy: 'owner' }).data?.items.find(
@@ -47,7 +55,12 @@ export function OrderResult({ order, answer }: { order: Order; answer: Result<'m
     );
   }
 
-  const loss = warnOfLoss(terms, answer.tariff ?? order.target.tariff, { price, money });
+  const tariff = answer.tariff ?? order.target.tariff;
+  const doubts = [
+    warnOfUnit(terms.limitMicroEurPerKwh, tariff),
+    warnOfLoss(terms, tariff, { price, money })?.text,
+  ];
+  const doubt = doubts.filter(Boolean).join(' ');
   const isStanding = STANDING.includes(state);
   const describeOrder = answer.repeated ? text.sentBefore : isStanding ? text.sent : text.placed;
   return (
@@ -55,7 +68,7 @@ export function OrderResult({ order, answer }: { order: Order; answer: Result<'m
       <Notice tone={isStanding || listed?.filledWh ? 'good' : undefined}>
         {describeOrder(step, what)} {listed && describeState(listed)} {link}
       </Notice>
-      {loss && canCancel && <Notice>{`${loss.text} ${text.howToCancel}`}</Notice>}
+      {doubt !== '' && canCancel && <Notice>{`${doubt} ${text.howToCancel}`}</Notice>}
       {state === 'pending' &&
         answer.warnings?.map((warning) => <Notice key={warning}>{toSentence(warning)}</Notice>)}
     </>

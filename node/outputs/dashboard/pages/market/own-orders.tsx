@@ -6,10 +6,11 @@ import { Await, Failure, HashLink, Notice, Table } from '../../app/parts.tsx';
 import { useRange } from '../../app/range.tsx';
 import { calendar, toSentence } from '../../format.ts';
 import { OnceButton } from '../../forms/controls.tsx';
-import { useSubmission } from '../../forms/submission.ts';
+import { FormResult } from '../../forms/result.tsx';
+import { type Submission, useSubmission } from '../../forms/submission.ts';
 import { messages } from '../../messages.ts';
 import { useRpc } from '../../rpc/queries.ts';
-import { cancelOrder } from './submission.ts';
+import { cancelOrder, isTooLate } from './submission.ts';
 
 const text = messages.market;
 const titles = text.orderColumns;
@@ -32,9 +33,8 @@ export function OwnOrders() {
 
 function Orders({ placedBy }: { placedBy: 'owner' | 'agent' }) {
   const orders = useRpc('market_listOrders', { limit: SHOWN_ORDERS[placedBy], placedBy });
-  const { attempt, isSending, submit, release } = useSubmission(cancelOrder);
-  const state = orders.data?.items.find(({ id }) => id === attempt?.terms)?.state;
-  const warnings = state === 'cancel-requested' ? (attempt?.answer?.warnings ?? []) : [];
+  const submission = useSubmission(cancelOrder);
+  const { attempt, isSending, submit, release } = submission;
   const list = useRef<HTMLDivElement>(null);
 
   // The button disappears once the node has taken the cancellation, so its table keeps the focus.
@@ -60,9 +60,29 @@ function Orders({ placedBy }: { placedBy: 'owner' | 'agent' }) {
       <Await query={orders}>
         {({ items }) => <OrderTable orders={items} placedBy={placedBy} renderAction={renderAction} />}
       </Await>
-      {!state?.startsWith('cancel') && <Failure failure={attempt?.failure ?? null} />}
-      {warnings.length > 0 && <Notice>{warnings.map(toSentence).join(' ')}</Notice>}
+      <CancelResult of={submission} order={orders.data?.items.find(({ id }) => id === attempt?.terms)} />
     </div>
+  );
+}
+
+/** The table says the rest: that a cancellation has arrived, and what became of the order. */
+function CancelResult(given: {
+  of: Submission<string, Result<'market_cancelOrder'>>;
+  order: Order | undefined;
+}) {
+  const { of, order } = given;
+  const { answer, failure } = of.attempt ?? {};
+  if (failure === undefined) {
+    const warnings = order?.state === 'cancel-requested' ? (answer?.warnings ?? []) : [];
+    return warnings.length > 0 && <Notice>{warnings.map(toSentence).join(' ')}</Notice>;
+  }
+
+  // Every other failure advises another attempt, which needs an order that can still be cancelled.
+  const isOver = order === undefined || (isTooLate(failure) ? order.state === 'cancelled' : !order.canCancel);
+  return (
+    <FormResult of={of} stage={isOver ? 'over' : 'open'}>
+      <Failure failure={failure} />
+    </FormResult>
   );
 }
 

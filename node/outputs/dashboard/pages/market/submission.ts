@@ -40,19 +40,22 @@ let unanswered: readonly Order[] = [];
 
 export const listUnanswered = (): readonly Order[] => unanswered;
 
-/** The node's own remedies for these refusals name commands. */
-function reword(failure: RpcFailure): RpcFailure {
-  const remedy = messages.market.remedies[failure.code];
-  return remedy === undefined ? failure : new RpcFailure(failure.code, failure.message, remedy);
+/** The node's own remedies name commands, and its causes the open steps, which soon change. */
+function reword({ code, message, remedy }: RpcFailure, step: number): RpcFailure {
+  const { causes, remedies } = messages.market;
+  return new RpcFailure(code, causes[code]?.(step) ?? message, remedies[code] ?? remedy);
 }
+
+export const isTooLate = ({ code }: RpcFailure): boolean =>
+  ['TX_WINDOW_CLOSED', 'ORDER_NOT_OPEN'].includes(code);
 
 export async function cancelOrder(id: string): Promise<Result<'market_cancelOrder'>> {
   try {
     return await call('market_cancelOrder', { id });
   } catch (error) {
-    const { code, message } = error as RpcFailure;
-    const isTooLate = code === 'TX_WINDOW_CLOSED' || code === 'ORDER_NOT_OPEN';
-    throw isTooLate ? new RpcFailure(code, message, messages.market.lateCancel) : error;
+    const failure = error as RpcFailure;
+    const { tooLate, lateCancel } = messages.market;
+    throw isTooLate(failure) ? new RpcFailure(failure.code, tooLate, lateCancel) : failure;
   }
 }
 
@@ -71,6 +74,6 @@ export async function sendOrder(order: Order): Promise<Result<'market_submitOrde
     // Any other failure, such as a missing token, does not tell whether an earlier attempt arrived.
     if (isUnanswered(failure) || isStepRefusal(failure)) forget();
     if (isUnanswered(failure)) unanswered = [...unanswered, order];
-    throw reword(failure);
+    throw reword(failure, order.target.step);
   }
 }

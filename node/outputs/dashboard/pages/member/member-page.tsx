@@ -23,6 +23,7 @@ import { Registration } from './registration.tsx';
 import { Settled } from './settled.tsx';
 import { BonusNote, Standing } from './standing.tsx';
 import { Statement } from './statement.tsx';
+import { Status } from './status.tsx';
 
 const text = messages.member;
 
@@ -102,12 +103,7 @@ function OneMember({ id, isOwn }: { id: string; isOwn: boolean }) {
             <WorseOffHomes member={data.id} />
             <DayPanel member={id} />
             <Panel title={text.household} wide>
-              <Fields
-                fields={[
-                  [messages.map.status, messages.map.statuses[data.status]],
-                  [text.substituted, energy(data.substitutedWh)],
-                ]}
-              />
+              <Status member={data} />
               <h3>{text.registered}</h3>
               <p className="quiet">{text.registeredHint}</p>
               <Fields

@@ -2,6 +2,7 @@
 import { Await, Failure } from '../../app/parts.tsx';
 import { TokenNote } from '../../app/token.tsx';
 import { OnceButton } from '../../forms/controls.tsx';
+import { FormResult } from '../../forms/result.tsx';
 import { useSubmission } from '../../forms/submission.ts';
 import { messages } from '../../messages.ts';
 import { call } from '../../rpc/client.ts';
@@ -11,11 +12,11 @@ const text = messages.member;
 
 export function Registration() {
   const status = useRpc('member_status', {});
-  const { attempt, isSending, submit, release } = useSubmission(() => call('member_register', {}));
+  const submission = useSubmission(() => call('member_register', {}));
+  const { attempt, isSending, submit } = submission;
 
-  // A registration that has expired can be sent again.
+  // The status takes over from the attempt, so a registration that has expired can be sent again.
   const isKnown = status.data !== undefined && status.data.status !== 'unknown';
-  if (isKnown && attempt?.answer !== undefined && !attempt.isReleased) release();
 
   return (
     <Await query={status}>
@@ -35,7 +36,9 @@ export function Registration() {
               </OnceButton>
             </div>
           )}
-          {!isKnown && <Failure failure={attempt?.failure ?? null} />}
+          <FormResult of={submission} stage={isKnown && !isSending ? 'over' : 'open'}>
+            <Failure failure={attempt?.failure ?? null} />
+          </FormResult>
         </>
       )}
     </Await>

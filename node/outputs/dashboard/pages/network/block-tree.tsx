@@ -38,7 +38,6 @@ interface Grid {
   nameMiner(author: string | null): string;
 }
 
-const countBlocks = ({ blocks, fork }: LabBranch): number => blocks[0]!.height - (fork?.height ?? 0);
 const findX = ({ left, laneWidth }: Grid, lane: number): number => left + (lane + 0.5) * laneWidth;
 const findY = ({ rows, rowHeight }: Grid, height: number): number =>
   (rows.findIndex(({ low }) => low <= height) + 0.5) * rowHeight;
@@ -59,10 +58,10 @@ function describeLanes(lanes: readonly Lane[], nodes: readonly LabNode[]): Legen
   return lanes.flatMap(({ branch }, i) => {
     if (!branch.dropped) return { swatch: chooseTone(i), name: describeFollowers(branch, nodes) };
     if (branch.race) return [];
-    return {
+    return (branch.depths ?? []).map(({ blocks, nodes: names }) => ({
       swatch: 'dropped',
-      name: text.droppedBy(count(countBlocks(branch)), listNames(branch.nodes, 2)),
-    };
+      name: text.droppedBy(count(blocks), listNames(names, 2)),
+    }));
   });
 }
 
@@ -101,7 +100,7 @@ export function BlockTree({ network: { branches, nodes, finalHeight } }: { netwo
           {
             title: text.branch,
             wrap: true,
-            cell: ({ branch }) => text.branchOf(branch.dropped, listNames(branch.nodes, 2)),
+            cell: ({ branch }) => (branch.dropped ? text.dropped : text.leadsTo(listNames(branch.nodes, 2))),
           },
         ]}
       >

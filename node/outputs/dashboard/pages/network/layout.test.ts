@@ -79,6 +79,24 @@ describe('the block tree', () => {
     expect(lanes.map(({ tipHeight }) => tipHeight)).toEqual([500, 116, 402]);
   });
 
+  it.each([
+    ['the split that it grew from', 'c495'],
+    ['the main chain', 'a495'],
+  ])('keeps two splits in view beside one dropped block on %s', (_, parent) => {
+    const drop = (name, high, low, hash = `a${low - 1}`) => ({
+      dropped: true,
+      fork: { height: low - 1, hash },
+      blocks: blocks(name, high, low),
+    });
+    const trunk = { dropped: false, fork: null, blocks: blocks('a', 500, 90) };
+
+    const { lanes } = layOutTree(
+      [trunk, drop('c', 497, 495), drop('t', 496, 496, parent), drop('b', 116, 101)],
+      494,
+    );
+    expect(lanes.map(({ tipHeight }) => tipHeight)).toEqual([500, 497, 116, 496]);
+  });
+
   it('draws no line to a parent through another branch, and uses at most five lanes', async () => {
     const branch = (name, high, parent, forkHeight, race) => ({
       dropped: race,

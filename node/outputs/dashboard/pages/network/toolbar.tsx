@@ -5,13 +5,8 @@ import { nodes as text } from '../../messages/nodes.ts';
 import { runAction } from '../../rpc/actions.ts';
 import { call } from '../../rpc/client.ts';
 import type { Testnet } from '../../rpc/testnet.ts';
+import { findNodes } from './find-nodes.ts';
 import type { Selection } from './selection.ts';
-
-function findNode({ nodes }: Testnet, typed: string): string | undefined {
-  const wanted = typed.toLowerCase();
-  return nodes.find(({ name, member, peerId }) => name === wanted || member === wanted || peerId === typed)
-    ?.name;
-}
 
 export function Toolbar({ testnet, selection }: { testnet: Testnet; selection: Selection }) {
   const field = useRef<HTMLInputElement>(null);
@@ -21,12 +16,12 @@ export function Toolbar({ testnet, selection }: { testnet: Testnet; selection: S
     event.preventDefault();
     const input = field.current!;
     const typed = input.value.split(/[\s,()]+/).filter((word) => word !== '');
-    const unknown = typed.find((word) => findNode(testnet, word) === undefined);
+    const unknown = typed.find((word) => findNodes(testnet.nodes, word).length === 0);
 
     input.setCustomValidity(unknown === undefined ? '' : text.unknown(unknown));
     if (!input.reportValidity() || typed.length === 0) return;
 
-    selection.add([...new Set(typed.map((word) => findNode(testnet, word)!))]);
+    selection.add([...new Set(typed.flatMap((word) => findNodes(testnet.nodes, word)))]);
     input.value = '';
   };
 

@@ -91,10 +91,15 @@ export function layOutTree(
   finalHeight: number,
 ): { rows: Row[]; lanes: Lane[] } {
   const isOld = ({ blocks }: LabBranch): boolean => finalHeight - blocks[0]!.height > PARTIAL_BRANCH_HEIGHTS;
-  // Two races in a row also drop two blocks. Such a branch must not push an incident out of the picture for long.
-  const yields = (branch: LabBranch): number => Number(branch.blocks.length === 2 && isOld(branch));
-  const lost = branches
-    .filter((branch) => branch.dropped && !branch.race && (isWhole(branch) || !isOld(branch)))
+  const dropped = branches.filter((branch) => branch.dropped && (isWhole(branch) || !isOld(branch)));
+  const isTwig = (branch: LabBranch): boolean => dropped.some((other) => isParent(other, branch));
+  const isSingle = ({ blocks, fork }: LabBranch): boolean => blocks[0]!.height === fork!.height + 1;
+
+  // A single block must not push an incident out of the picture, nor for long the two blocks of two races in a row.
+  const yields = (branch: LabBranch): number =>
+    isSingle(branch) ? 2 : Number(branch.blocks.length === 2 && isOld(branch));
+  const lost = dropped
+    .filter((branch) => !branch.race && !isTwig(branch))
     .sort((a, b) => yields(a) - yields(b))
     .slice(0, MAX_DROPPED);
   const lasting = [...branches.filter(({ dropped }) => !dropped), ...lost];
@@ -102,13 +107,13 @@ export function layOutTree(
 
   const hasRow = (height: number) => rows.some(({ high, low }) => high === height && low === height);
   const isDrawn = (hash: string) => lasting.some(({ blocks }) => blocks.some((block) => block.hash === hash));
-  const races = branches.filter(
-    ({ race, fork, blocks }) =>
-      race && hasRow(blocks[0]!.height) && hasRow(fork!.height) && isDrawn(fork!.hash),
-  );
+  const minor = branches
+    .filter((branch) => branch.dropped && !lost.includes(branch))
+    .filter((branch) => branch.race || isTwig(branch) || isSingle(branch))
+    .filter(({ fork, blocks }) => hasRow(blocks[0]!.height) && hasRow(fork!.height) && isDrawn(fork!.hash));
 
-  // Lost races come highest first, so the oldest give way when the lanes would be too narrow to read.
-  let lanes = assignLanes([...lasting, ...races]);
+  // These come highest first, so the oldest give way when the lanes would be too narrow to read.
+  let lanes = assignLanes([...lasting, ...minor]);
   while (lanes.length > lasting.length && lanes.some(({ lane }) => lane >= MAX_LANES))
     lanes = assignLanes(lanes.slice(0, -1).map(({ branch }) => branch));
 

@@ -3,6 +3,7 @@
 import { useState } from 'react';
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { Await, Failure, HashLink, Table } from '../../app/parts.tsx';
+import { useRange } from '../../app/range.tsx';
 import { calendar, count, duration, shortHash } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { call, type RpcFailure } from '../../rpc/client.ts';
@@ -13,6 +14,7 @@ const ROWS = 48;
 
 export function Audit() {
   const list = useRpc('audit_list', { limit: ROWS }, { fresh: 'step' });
+  const range = useRange();
   const [verdict, setVerdict] = useState<Result<'audit_verify'> | null>(null);
   const [failure, setFailure] = useState<RpcFailure | null>(null);
   const verify = async () => {
@@ -49,11 +51,14 @@ export function Audit() {
             keyOf={({ issuedStep }) => issuedStep}
             columns={[
               { title: text.issuedStep, numeric: true, cell: ({ issuedStep }) => count(issuedStep) },
-              { title: messages.member.begin, cell: ({ calendarMs }) => calendar(calendarMs) },
               {
                 title: text.firstTarget,
                 numeric: true,
                 cell: ({ firstTargetStep }) => count(firstTargetStep),
+              },
+              {
+                title: text.targetStart,
+                cell: ({ firstTargetStep }) => range && calendar(range.startOf(firstTargetStep)),
               },
               { title: text.predicted, unit: 'ct/kWh', value: (row) => row.priceMicroEurPerKwh },
               { title: text.predictions, numeric: true, cell: ({ predictions }) => count(predictions) },

@@ -33,11 +33,12 @@ export function Decrees() {
 
 function Admissions() {
   const registrations = useRpc('regulator_listRegistrations', {});
-  const { attempt, isSending, submit, release } = useProposal();
+  const submission = useProposal('wattmesh-admission');
+  const { attempt, isSending, isSpent, submit, release } = submission;
   const [asked, setAsked] = useState<Registration | null>(null);
 
   const name = ({ id }: Registration) => text.names.admit(shortHash(id));
-  const isSigned = (row: Registration) => attempt?.answer !== undefined && attempt.terms.name === name(row);
+  const isSigned = (row: Registration) => isSpent && attempt?.terms.name === name(row);
   const admit = (row: Registration) => {
     release();
     submit({ action: { kind: 'admit', registration: row.id }, name: name(row) });
@@ -73,7 +74,7 @@ function Admissions() {
           />
         )}
       </Await>
-      <DecreeResult attempt={attempt} />
+      <DecreeResult of={submission} />
       {asked && (
         <Confirm
           title={`${name(asked)}?`}

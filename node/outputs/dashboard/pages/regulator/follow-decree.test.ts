@@ -13,7 +13,6 @@ const expel = row('expel', { transaction: 'id' });
 const suspend = row('suspend', { transaction: 'id', untilStep: 15 });
 
 it.each([
-  ['unmined', [row('expel')], [], 10, { state: 'unlisted' }],
   ['waiting', [expel], [row('expel')], 10, { state: 'scheduled', fromStep: 12 }],
   ['appealed', [expel], [row('expel', { fromStep: 14 })], 13, { state: 'scheduled', fromStep: 14 }],
   ['cancelled', [row('lift'), expel], [], 11, { state: 'over' }],
@@ -24,5 +23,17 @@ it.each([
   ['lifted', [row('lift'), suspend], [], 13, { state: 'over' }],
   ["beside another's lift", [row('lift', { member: 'p-0004' }), suspend], [], 13, { state: 'in force' }],
 ])('follows a sanction that is %s', (_name, items, pending, nextStep, fate) => {
-  expect(followDecree('id', { items, pending }, nextStep)).toMatchObject(fate);
+  expect(followDecree({ id: 'id' }, { items, pending }, nextStep)).toMatchObject(fate);
+});
+
+it('finds a cosigned action by its body, and does not take another for it', () => {
+  const log = { items: [row('expelled', { action: 'expel', fromStep: 14 }), expel], pending: [] };
+
+  expect(followDecree({ id: null, action: 'expel' }, log, 20)).toEqual({
+    state: 'in force',
+    entry: expel,
+    fromStep: 14,
+  });
+  expect(followDecree({ id: null, action: 'rival' }, log, 20)).toBeNull();
+  expect(followDecree({ id: 'unmined', action: 'expel' }, log, 20)).toBeNull();
 });

@@ -66,7 +66,7 @@ export function PolicyLab() {
 function Lab({ policy }: { policy: Policy }) {
   const [objective, setObjective] = useState<Objective>('none');
   const replaying = useSubmission(replay);
-  const signing = useProposal();
+  const signing = useProposal('wattmesh-objective');
   const hasEnded = useEnding() !== undefined;
 
   const name = nameObjective(objective, policy);
@@ -104,7 +104,7 @@ function Lab({ policy }: { policy: Policy }) {
             <OnceButton isAvailable={canSign} aria-busy={signing.isSending} onClick={sign}>
               {text.propose}
             </OnceButton>
-            <DecreeResult attempt={signing.attempt} />
+            <DecreeResult of={signing} />
             <p className="quiet">
               {isUnchanged && !signing.isSpent && text.unchanged(name)}{' '}
               {objective === 'none' && policy.nodePolicy && text.nodePolicyStays}{' '}

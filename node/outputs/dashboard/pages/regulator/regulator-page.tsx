@@ -126,6 +126,9 @@ function Policy() {
 
 function Rules() {
   const policy = useRpc('regulator_getPolicy', {});
+  const isRunning = useEnding() === undefined;
+  const lastOpenStep = useRpc('market_listOpenSteps', {}, { enabled: isRunning }).data?.items.at(-1)?.step;
+
   return (
     <Await query={policy}>
       {(data) => (
@@ -145,12 +148,14 @@ function Rules() {
             </>
           )}
           <p>
-            {' '}
             {text.keys(
               count(data.regulatorThreshold),
               count(data.regulators.length),
               count(data.timeLockSteps),
-            )}
+            )}{' '}
+            {isRunning &&
+              lastOpenStep !== undefined &&
+              text.proposedNow(count(lastOpenStep + data.timeLockSteps))}
           </p>
           {data.tariff.sharing && (
             <p>

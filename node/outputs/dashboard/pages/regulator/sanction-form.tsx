@@ -138,7 +138,8 @@ export function SanctionForm({ policy }: { policy: Policy }) {
   const [draft, setDraft] = useState<Draft>({ kind: 'suspend', evidence: '' });
   const [isTried, setIsTried] = useState(false);
   const [asked, setAsked] = useState<Proposal | null>(null);
-  const { attempt, isSending, isSpent, submit, release } = useSubmission(sendSanction);
+  const submission = useSubmission(sendSanction, 'wattmesh-sanction');
+  const { isSending, isSpent, submit, release } = submission;
   const { member, rule, typedSteps, evidence, preview, warning, proposal } = useSanction(draft, policy);
   const { kind } = draft;
 
@@ -184,7 +185,7 @@ export function SanctionForm({ policy }: { policy: Policy }) {
         </p>
       )}
       {!isSpent && warning && <p className="notice">{toSentence(warning)}</p>}
-      <DecreeResult attempt={attempt} />
+      <DecreeResult of={submission} />
       {asked && (
         <Confirm
           title={`${asked.name}?`}

@@ -1,6 +1,7 @@
-/** A whole hash or id, with a button that copies it. */
+/** A whole hash, id or command, with a button that copies it. */
 import { useRef, useState } from 'react';
-import { messages } from '../../messages.ts';
+import { messages } from '../messages.ts';
+import './copyable.css';
 
 const text = messages.ledger.copy;
 
