@@ -64,7 +64,7 @@ const RECOVERY_MS = 5 * MINUTE_MS;
 const STATUS_NOTE = '; wattmesh testnet status shows whether they run';
 const RECOVERY_NOTE =
   'a split has just healed, and finality resumes once enough miners have mined on the common chain';
-const CHOSEN_NOTE = `only the miners that an advance named have mined, and the others return with the next advance that names none${STATUS_NOTE}`;
+const CHOSEN_NOTE = `only the miners that an advance named mined during it; the others, if they run, return with the next advance that names none${STATUS_NOTE}`;
 
 /** The other miners look absent after `advance --by`, although nothing is wrong with them. */
 function excuseIdleMiners(warning: Warning): Warning {

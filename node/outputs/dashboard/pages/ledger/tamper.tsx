@@ -18,7 +18,7 @@ export function Tamper() {
   const newest = trades.data?.items[0];
   if (trade === undefined && newest !== undefined) setTrade(newest);
   if (trade === undefined)
-    return <Await query={trades}>{() => <p className="quiet">{messages.app.noData}</p>}</Await>;
+    return <Await query={trades}>{() => <p className="quiet">{messages.live.noTradesYet}</p>}</Await>;
 
   return (
     <>

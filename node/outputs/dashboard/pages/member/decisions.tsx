@@ -29,7 +29,7 @@ export function Decisions() {
 function Curves({ decided, range }: { decided: readonly StepDecision[]; range: Range }) {
   const { fromStep, toStep, latest } = range;
   const steps = decided.filter(({ step }) => step >= fromStep && (step <= toStep || toStep >= latest));
-  if (steps.length === 0) return <p className="quiet">{messages.app.noData}</p>;
+  if (steps.length === 0) return <p className="quiet">{text.noDecisions}</p>;
   const curve = traceRows(steps, ({ step }) => range.startOf(step));
   return (
     <Chart

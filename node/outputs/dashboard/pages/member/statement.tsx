@@ -62,6 +62,7 @@ export function Statement({ id }: { id: string }) {
           <Table
             caption={text.statement}
             rows={[...data.lines].reverse()}
+            empty={text.noLines}
             keyOf={(row) => `${row.receiptId}/${row.kind}/${row.step}/${row.amountNanoEur}`}
             columns={[
               { title: messages.app.step, numeric: true, cell: ({ step }) => count(step) },

@@ -36,7 +36,7 @@ function TestnetPictures({ testnet, selection }: { testnet: Testnet; selection: 
   const graph = useMemo(() => buildGraph(testnet), [testnet]);
 
   return (
-    <>
+    <div>
       <FaultBanner keepsPlace />
       <div className="grid pictures operated">
         <Panel title={text.graph}>
@@ -49,6 +49,6 @@ function TestnetPictures({ testnet, selection }: { testnet: Testnet; selection: 
           <BlockTree network={testnet} />
         </Panel>
       </div>
-    </>
+    </div>
   );
 }

@@ -48,6 +48,7 @@ export function Audit() {
           <Table
             caption={text.audit}
             rows={items}
+            empty={messages.notYet.PREDICTION_NOT_FOUND}
             keyOf={({ issuedStep }) => issuedStep}
             columns={[
               { title: text.issuedStep, numeric: true, cell: ({ issuedStep }) => count(issuedStep) },
