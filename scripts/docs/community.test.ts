@@ -34,7 +34,7 @@ it('leads from the top level to a description of every key', () => {
 });
 
 it('lists a repeated block once', () => {
-  for (const key of ['feedInPerKwh', 'roundTripEfficiency', 'importColumn', 'openingBalance']) {
+  for (const key of ['feedInPerKwh', 'roundTripEfficiency', 'receivedColumn', 'openingBalance']) {
     expect(page.split(`\n| \`${key}\``), key).toHaveLength(2);
   }
 });

@@ -110,7 +110,10 @@ function describeRun() {
       { account: 'p-0001', side: 'buy', energyWh: 1500, limitMicroEurPerKwh: 250_000 },
     ]),
     clearings: inBothSteps(() => [{ wholesaleMicroEurPerKwh: 115_000 }]),
-    trades: inBothSteps(() => TRADES),
+    // A full run writes the ids that the node gives, and a study computes them.
+    trades: inBothSteps((step) =>
+      TRADES.map((trade, i) => ({ ...trade, id: step === 1 && i === 0 ? TRADE_ROW.id : 'other' })),
+    ),
     settlements: inBothSteps((step) => LINES.map((line) => ({ ...line, height: 2 + 3 * step }))),
   };
   const chain = { ...community, community: source, data, flowsOf: (member) => FLOWS[member], steps: 2 };

@@ -23,7 +23,7 @@ it('turns the fields of one value into those of another', () => {
   const value = fc.record({ rows: fc.array(row, { maxLength: 3 }), extra: row }, { requiredKeys: ['rows'] });
   const tabulate = (one) => new Map(listFields(one).map(({ path, value }) => [path, value]));
 
-  fc.assert(
+  void fc.assert(
     fc.property(value, value, (first, second) => {
       const fields = tabulate(first);
       for (const { path, before, after } of listChanges(first, second)) {

@@ -81,8 +81,8 @@ export const EDITS: [path: string, from: string, to: string][] = [
   ],
   [
     'node/daemon/host/node.ts',
-    'const keys = await readNodeKeys(folder, config);',
-    `const keys = await readNodeKeys(folder, config);
+    'restrictToOwner(folder.root);',
+    `restrictToOwner(folder.root);
     if (process.env.PLANT === 'amnesia') require('node:fs').rmSync(folder.chain, { recursive: true, force: true });
     if (process.env.PLANT === 'no-outbox') require('node:fs').rmSync(folder.outbox, { recursive: true, force: true });`,
   ],

@@ -31,8 +31,8 @@ function splitSegments(source: string): Segment[] {
     throw new TableError(0, 'the UNA segment gives one separator two meanings', AGAIN);
 
   const segments: Segment[] = [];
-  let elements: string[][] = [];
-  let components: string[] = [];
+  const elements: string[][] = [];
+  const components: string[] = [];
   let value = '';
   let count = 0;
 
