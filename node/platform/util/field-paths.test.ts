@@ -18,12 +18,12 @@ it('compares bytes by their content', () => {
   expect(listChanges({ key: Uint8Array.of(3) }, { key: Uint8Array.of(3) })).toEqual([]);
 });
 
-it('turns the fields of one value into those of another', () => {
+it('turns the fields of one value into those of another', async () => {
   const row = fc.record({ n: fc.integer({ min: 0, max: 2 }), list: fc.array(fc.nat(1), { maxLength: 3 }) });
   const value = fc.record({ rows: fc.array(row, { maxLength: 3 }), extra: row }, { requiredKeys: ['rows'] });
   const tabulate = (one) => new Map(listFields(one).map(({ path, value }) => [path, value]));
 
-  void fc.assert(
+  await fc.assert(
     fc.property(value, value, (first, second) => {
       const fields = tabulate(first);
       for (const { path, before, after } of listChanges(first, second)) {
