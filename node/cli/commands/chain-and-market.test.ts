@@ -49,7 +49,7 @@ const STRICT = 'market replay run.json --strict';
 it('has a case for every option', async () => {
   const declared = [...(await listOptions('chain')), ...(await listOptions('market'))];
 
-  // chain/follow.test.ts, chain/compare/compare.slow.test.ts and market/follow.test.ts have these.
+  // chain/follow.test.ts, the tests in chain/compare/ and market/follow.test.ts have these.
   expect(findUntyped(declared, [...REQUESTS.map(([typed]) => typed), WAIT, STRICT])).toEqual([
     'chain blocks --follow',
     'chain trace --full',

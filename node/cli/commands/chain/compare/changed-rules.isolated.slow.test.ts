@@ -186,6 +186,9 @@ it.each(Object.keys(CHECKS))('finds a changed %s, and the miner then recovers', 
   expect(out).toMatch(PRINTED[change]);
   expect(out.split('\n').length).toBeLessThan(45);
 
+  const whole = (await compare(net.connect(0), net.connect(CHANGED), '--full')).out;
+  expect(result.differences.filter(({ path }) => !whole.includes(`  ${path} `))).toEqual([]);
+
   const acknowledged = [...writes.keys()];
   const finalBefore = net.chain(CHANGED).final();
   const { height: restartedAt } = net.chain(0).tip();
