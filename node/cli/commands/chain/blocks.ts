@@ -3,16 +3,17 @@ import type { Argv } from 'yargs';
 import { displayName } from '../../../chain/protocol/home-names.ts';
 import { parseBlockName, parseHeight } from '../../../daemon/rpc/block-names.ts';
 import type { RpcClient } from '../../../daemon/rpc/client.ts';
-import type { Result } from '../../../daemon/rpc/schema/methods.ts';
+import type { ParamsInput, Result } from '../../../daemon/rpc/schema/methods.ts';
 import { describeTransaction, type TimelineFormats } from '../../../daemon/rpc/timeline-text.ts';
 import { kwhText, timeText } from '../../../outputs/reports/format.ts';
 import { fieldLines, tableLines } from '../../../outputs/reports/terminal/table.ts';
+import { hasCode } from '../../../platform/util/errors.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { connectToNode, listHomeNames, nodeLocale } from '../../connect.ts';
 import { heightOption } from '../../height-option.ts';
 import { connectToHolder, withId } from '../../lookup.ts';
 import { LIMIT_OPTION, switchOption, withNodeOptions } from '../../options.ts';
-import { printResult } from '../../output.ts';
+import { printNote, printResult } from '../../output.ts';
 import { balanceLines, tradeLines } from './block-receipts.ts';
 import { loadFormats } from './transactions.ts';
 
@@ -22,6 +23,34 @@ type Block = Result<'chain_getBlock'>;
 const HASH_LIKE = /^(?:0\d{3,}|\d{10,})$/;
 
 export const namesHeight = (text: string): boolean => parseHeight(text) !== null && !HASH_LIKE.test(text);
+
+/** A node that knows no such parameter, lacks earlier records, or finds the answer too long still has the block. */
+const BALANCE_FAILURES = [
+  'RPC_INVALID_PARAMS',
+  'HISTORY_NOT_KEPT',
+  'BLOCK_NOT_FOUND',
+  'RECEIPTS_MISSING',
+  'STORE_RECORD_DAMAGED',
+  'RPC_RESPONSE_TOO_LARGE',
+] as const;
+
+/** Reads a block with its balance changes. If only those fail, it returns the block, and a note says why. */
+export async function readBlockWithBalances(
+  client: RpcClient,
+  params: ParamsInput<'chain_getBlock'>,
+): Promise<Block> {
+  try {
+    return await client.call('chain_getBlock', { ...params, balanceChanges: true });
+  } catch (error) {
+    if (!hasCode(error, ...BALANCE_FAILURES)) throw error;
+
+    const block = await client.call('chain_getBlock', params);
+    const isOlder = hasCode(error, 'RPC_INVALID_PARAMS');
+    const reason = isOlder ? 'the node runs an earlier release' : (error as Error).message;
+    printNote(`note: the balance changes are not shown: ${reason}`);
+    return block;
+  }
+}
 
 function transactionLines({ transactions }: Block, formats: TimelineFormats): string[] {
   const rows = transactions.map((one) =>
@@ -97,9 +126,11 @@ export function blockCommand(y: Argv): Argv {
       const isHeight = namesHeight(args.id);
       const { client } = await (isHeight ? connectToNode(args) : connectToHolder(args, args.id));
       const transactions = args.full || !args.json ? 'full' : 'ids';
-      const balanceChanges = (args.balances ?? !args.json) || undefined;
-      const read = (name: string) =>
-        client.call('chain_getBlock', { ...parseBlockName(name), transactions, balanceChanges });
+      const read = (name: string): Promise<Block> => {
+        const params = { ...parseBlockName(name), transactions } as const;
+        if (args.balances === undefined && !args.json) return readBlockWithBalances(client, params);
+        return client.call('chain_getBlock', { ...params, balanceChanges: args.balances || undefined });
+      };
 
       const block = isHeight
         ? await read(args.id)

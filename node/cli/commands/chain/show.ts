@@ -9,7 +9,7 @@ import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
 import { connectToHolder, type Match, requireOne } from '../../lookup.ts';
 import { type NodeOptions, requiredString, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
-import { describeBlock } from './blocks.ts';
+import { describeBlock, readBlockWithBalances } from './blocks.ts';
 import { loadFormats, timelineLines } from './transactions.ts';
 
 function tradeLines(trade: NonNullable<Match['trade']>, formats: TimelineFormats): string[] {
@@ -91,11 +91,7 @@ async function printMatch(client: RpcClient, match: Match, args: NodeOptions): P
 
   switch (kind) {
     case 'block': {
-      const block = await client.call('chain_getBlock', {
-        hash: id,
-        transactions: 'full',
-        balanceChanges: true,
-      });
+      const block = await readBlockWithBalances(client, { hash: id, transactions: 'full' });
       return print(block, await describeBlock(client, block));
     }
     case 'transaction': {

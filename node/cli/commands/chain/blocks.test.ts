@@ -1,0 +1,36 @@
+/** A node that cannot give a block's balance changes still shows the block. */
+import { beforeEach, expect, it } from 'vitest';
+import { ask, failWith, readExample } from '../../testing/fake-node.ts';
+import { enterSandbox } from '../../testing/sandbox.ts';
+
+beforeEach(enterSandbox);
+
+const { hash } = readExample('chain_getBlock');
+
+const refuseBalances = (code) => ({
+  chain_search: { items: [{ kind: 'block', id: hash, blockHeight: 42 }], more: false },
+  chain_getBlock: ({ balanceChanges }) => (balanceChanges ? failWith(code) : {}),
+});
+
+it.each([
+  ['chain block 42', 'RPC_INVALID_PARAMS', 'the node runs an earlier release'],
+  ['chain show 42', 'RPC_INVALID_PARAMS', 'the node runs an earlier release'],
+  ['chain block 42', 'RECEIPTS_MISSING', 'the node says no'],
+  ['chain show 42', 'HISTORY_NOT_KEPT', 'the node says no'],
+])('%s shows the block after %s, and says what is missing', async (typed, code, reason) => {
+  const { out, err } = await ask(typed, refuseBalances(code));
+
+  expect(out).toContain(hash);
+  expect(err).toBe(`note: the balance changes are not shown: ${reason}\n`);
+});
+
+it.each([
+  ['chain block 42 --balances', refuseBalances('RECEIPTS_MISSING')],
+  ['chain block 42', { chain_getBlock: failWith('HISTORY_NOT_KEPT') }],
+])('%s fails if what it asks for is missing', async (typed, answers) => {
+  const { out, err } = await ask(typed, answers);
+
+  expect(out).toBe('');
+  expect(err).toContain('error: the node says no');
+  expect(err).not.toContain('note:');
+});
