@@ -7,6 +7,7 @@ import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import { scriptTestnet } from '../testing/scripted-testnet.ts';
 import { describeNewDeaths, listDeaths, listDown, listExited } from './deaths.ts';
 import { readHistory } from './history/history.ts';
+import { readNodeProcess, writeNodeProcess } from './state.ts';
 
 it('takes a process for dead unless a command has stopped it, also during a pause or in a shared process', () => {
   const { testnet, exit } = scriptTestnet();
@@ -18,6 +19,16 @@ it('takes a process for dead unless a command has stopped it, also during a paus
   markEnded(nodeFolder(testnet.dir, 'n04'));
   expect(listExited(testnet)).toEqual(['n02', 'n04', 'meters']);
   expect(listDown(testnet)).toEqual(['n01', 'n02', 'n04', 'meters']);
+});
+
+it('takes a home that ended alone for alive once it is started again, even with the same pid', () => {
+  const { testnet } = scriptTestnet();
+  const record = readNodeProcess(testnet.dir, 'n04');
+  markEnded(nodeFolder(testnet.dir, 'n04'));
+  expect(listExited(testnet)).toEqual(['n04']);
+
+  writeNodeProcess(testnet.dir, 'n04', record);
+  expect(listExited(testnet)).toEqual([]);
 });
 
 /** n03 gave its last sign of life after 10 s, and n02 after 20 s. */

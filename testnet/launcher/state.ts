@@ -3,7 +3,7 @@
 import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import * as z from 'zod';
-import { isMarkedEnded } from '../../node/daemon/testnet-support/stop-marks.ts';
+import { clearEndMark, isMarkedEnded } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { processFolder } from '../../node/inputs/community/folder.ts';
 import { Manifest } from '../../node/inputs/community/manifest.ts';
 import { identifyFolder, isCopiedRecord } from '../../node/inputs/config/folder-identity.ts';
@@ -101,6 +101,9 @@ export function readNodeProcess(dir: string, name: string): NodeProcess | null {
 
 export function writeNodeProcess(dir: string, name: string, record: NodeProcess): void {
   writeRecord(dir, processPath(dir, name), record);
+
+  // The mark names only a pid, which the new process may have too, as in a container.
+  clearEndMark(processFolder(dir, name));
 }
 
 /** Deletes the process record of a node that stopped while its shared process keeps running. */

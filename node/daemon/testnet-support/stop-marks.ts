@@ -77,6 +77,10 @@ export function isMarkedEnded(folder: string, pid: number): boolean {
   return existsSync(path) && readFileSync(path, 'utf8') === String(pid);
 }
 
+export function clearEndMark(folder: string): void {
+  rmSync(locateForWriting(folder, ENDED), { force: true });
+}
+
 export function clearStopMark(folder: string): void {
   rmSync(locateForWriting(folder, MARK), { force: true });
 }
