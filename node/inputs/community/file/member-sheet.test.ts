@@ -89,6 +89,9 @@ describe("a members' spreadsheet", () => {
     ['Name,IBAN,iban\nA', 'row 1, column C ("iban"): column B ("IBAN") also gives "IBAN"'],
     ['Name,Joined,Mietbeginn\nA', 'row 1, column C ("Mietbeginn"): column B ("Joined") also gives "Joined"'],
     ['Nom,Name\nA,B', 'row 1, column B ("Name"): column A ("Nom") also gives "Name"'],
+    ['Name,Zählernummer,Messpunkt\nA,1,CH1', 'column C ("Messpunkt"): column B ("Zählernummer") also gives'],
+    ['Name,Adresse,Rue\nA,Weg 1,Weg 1', 'row 2, column C ("Rue"): column B ("Adresse") also gives "Address"'],
+    ['Vorname,Nachname,Teilnehmer\nAnna,Muster,ja', 'and column B ("Nachname") also give "Name"'],
     ['Nom,Compteur\nName,Meter\nA,1', 'row 2: it has headings, as row 1 has'],
     ['Name,Meter\nA,1\nMitglied,Zählpunkt\nB,2', 'row 3: it has headings, as row 1 has'],
     ['Name;IBAN;Messpunkt\nA\n;;CH1', 'row 3, column A ("Name"): is missing'],
@@ -122,6 +125,16 @@ describe("a members' spreadsheet", () => {
   ])('reads an English date as is usual in %s', (timeZone, joined, warningCount) => {
     const { file, warnings } = read('Name,Joined\nA,01/04/2026', timeZone);
     expect([file.members[0].joined, warnings.length]).toEqual([joined, warningCount]);
+  });
+
+  it.each([
+    ['Name,Zähler 1,Messpunkt 2\nA,1,2', [{ name: 'A', meter: ['1', '2'] }]],
+    ['Name,Zählpunkt (Bezug),Zählpunkt (Einspeisung)\nA,1,2', [{ name: 'A', meter: ['1', '2'] }]],
+    ['Name,Street,Address line 2\nA,1 Lane,Flat 2', [{ name: 'A', address: ['1 Lane', 'Flat 2'] }]],
+    ['Name,Zähler,Messpunkt\nA,-,2', [{ name: 'A', meter: '2' }]],
+    ['Name,Vorname,Nachname\nShop\n,Anna,Muster', [{ name: 'Shop' }, { name: 'Anna Muster' }]],
+  ])('reads the columns of %j, which do not compete', (sheet, members) => {
+    expect(read(sheet).file.members).toEqual(members);
   });
 
   it('puts a house number after its street', () => {

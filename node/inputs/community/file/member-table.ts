@@ -1,9 +1,10 @@
 /** Finds the header, the known columns and the members' rows of a spreadsheet. */
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { isCovered } from '../../tables/merged-cells.ts';
+import { isMissing } from '../../tables/numbers.ts';
 import { columnLetters, type Grid, type Row, TableError, textAt, wordsOf } from '../../tables/table.ts';
 import { describeUnreadColumns, describeUnreadSheets, listUnreadColumns } from '../../tables/unread.ts';
-import { findMemberColumn, MEMBER_COLUMNS, type MemberColumn } from './member-columns.ts';
+import { findMemberColumn, MEMBER_COLUMNS, type MemberColumn, normaliseHeading } from './member-columns.ts';
 import { fillMemberRows, joinHeaderRows } from './member-merges.ts';
 import { MAX_LISTED_MEMBERS } from './schema.ts';
 
@@ -182,6 +183,55 @@ function requireOneHeading(path: string, { header, columns }: Heading, below: re
   }
 }
 
+/** Whether two headings of a list name the same item in other words, as "Meter" and "POD" do, but not "Meter 2". */
+function areRivals(header: Row, one: Column, other: Column): boolean {
+  const split = ({ index }: Column) => {
+    const [, words, digit] = /^(.*?)(\d?)$/s.exec(normaliseHeading(textAt(header, index)))!;
+    return { words, position: digit || '1' };
+  };
+  const a = split(one);
+  const b = split(other);
+  return a.words !== b.words && a.position === b.position;
+}
+
+/** Such columns would be joined: a device's number would become a second meter, and a name would be printed twice. */
+function requireOneValue({ path, header, columns, rows }: Table): void {
+  const lists = columns.filter(isList);
+  const rivals = lists.flatMap((column, i) =>
+    lists
+      .slice(0, i)
+      .filter((first) => first.key === column.key && areRivals(header, first, column))
+      .map((first) => ({ first, column })),
+  );
+
+  for (const row of rows) {
+    const filled = listFilled(row, columns).filter(({ index }) => !isMissing(textAt(row, index)));
+    const refuse = (column: Column, problem: string, remedy: string) =>
+      invalid(path, row.line, nameColumn(header, column.index), problem, remedy);
+
+    const both = rivals.find(({ first, column }) => filled.includes(first) && filled.includes(column));
+    if (both !== undefined) {
+      const { first, column } = both;
+      throw refuse(
+        column,
+        `${nameColumn(header, first.index)} also gives "${column.title}"`,
+        'start one heading with # to ignore it or, if both count, end the two with 1 and 2',
+      );
+    }
+
+    const [name, first, last] = ['name', 'firstName', 'lastName'].map((key) =>
+      filled.find((own) => own.key === key),
+    );
+    if (name && first && last) {
+      throw refuse(
+        name,
+        `${nameColumn(header, first.index)} and ${nameColumn(header, last.index)} also give "Name"`,
+        'start its heading with # to ignore it, or empty the cell',
+      );
+    }
+  }
+}
+
 /** Throws TableError and CONFIG_INVALID. */
 export function findTable(path: string, grid: Grid): Table {
   const all = numberRows(grid);
@@ -207,7 +257,9 @@ export function findTable(path: string, grid: Grid): Table {
       'quote cells that contain the separator',
     );
 
-  return { path, header, columns, rows };
+  const table = { path, header, columns, rows };
+  requireOneValue(table);
+  return table;
 }
 
 /** A misspelt heading would otherwise lose its dates or balances silently, and a second sheet its members. */
