@@ -120,11 +120,14 @@ export function bindToFiles(
     Object.keys(choice).some((key) => !['meter', 'layout', 'files'].includes(key)) ? choice : [],
   );
 
+  const oneWay = choices.filter(({ direction }) => isOneWay(direction));
   const directions = flows.flatMap((flow): MeterChoice[] => {
-    const given = findConfirmedDirection(choices, flow);
-    if (given === undefined) return [];
+    const latest = findConfirmedDirection(choices, flow);
+    if (latest === undefined) return [];
 
+    // A meter that gains a second direction keeps its one direction in the files from before.
     const partners = flows.filter((other) => other.isDraw !== flow.isDraw && coverEachOther(flow, other));
+    const given = partners.length > 0 ? latest : (findConfirmedDirection(oneWay, flow) ?? latest);
     if (isOneWay(given) && partners.length > 0) return [];
     if (given === 'swapped' && partners.some((other) => findConfirmedDirection(choices, other) !== given))
       return [];

@@ -5,6 +5,7 @@ import { isReplaced } from '../../../inputs/meter-exports/registers.ts';
 import { resample } from '../../../inputs/meter-exports/resample.ts';
 import { measure, ROUNDING_WH } from '../../../inputs/meter-exports/series.ts';
 import { computeToleranceWh, TOLERATED_SHARE } from '../../../inputs/meter-exports/sum-check.ts';
+import { localDateAt } from '../../../platform/time/local-time.ts';
 import { DAY_MS, HOUR_MS } from '../../../platform/util/time.ts';
 import type { ClosingReading } from '../model/totals.ts';
 import type { BilledMonth } from './checks.ts';
@@ -17,6 +18,8 @@ type Previous = readonly ClosingReading[];
 export interface Mismatch {
   /** Such as `"Flat": the register for the import`. */
   readonly subject: string;
+  /** The name by which an entry of `meterChoices` lists the meter. */
+  readonly meter: string;
   /** Negative if too much is billed. */
   readonly unbilledWh: number;
   /** Whether the files reach back far enough to show what a revision would change. */
@@ -72,6 +75,13 @@ export function listClosingReadings(month: BilledMonth, previous: Previous): Clo
   });
 }
 
+/** Whether an entry says that the meter was replaced between two readings. One at midnight touches both days. */
+function isReplacedBetween({ saved }: Flow, fromMs: number, toMs: number, timeZone: string): boolean {
+  const first = localDateAt(fromMs - 1, timeZone);
+  const last = localDateAt(toMs, timeZone);
+  return saved!.choices.some(({ replacedOn: day }) => day !== undefined && first <= day && day <= last);
+}
+
 /** The energy that the register counted between a closing reading and this month, and that neither month bills. */
 function findUnbilledWh(month: BilledMonth, flow: Flow, closing: ClosingReading): number {
   const register = flow.register!;
@@ -86,6 +96,7 @@ function findUnbilledWh(month: BilledMonth, flow: Flow, closing: ClosingReading)
   // A register that has not moved yet confirms nothing.
   if (opening === undefined || isSame(opening.wh, closing.readingWh)) return 0;
   if (isReplaced(closing.readingWh, opening.wh)) return 0;
+  if (isReplacedBetween(flow, closing.atMs, opening.atMs, month.timeZone)) return 0;
 
   const billedWh = closing.laterWh + sumBilledWh(month, flow, startMs, opening.atMs);
   const unbilledWh = factor * (opening.wh - closing.readingWh) - billedWh;
@@ -109,7 +120,9 @@ export function listMismatches(month: BilledMonth, previous: Previous): Mismatch
 
     const unbilledWh = findUnbilledWh(month, flow, closing);
     const neededMs = Math.max(closing.atMs, month.period.startMs - SHORTEST_MONTH_MS);
-    return unbilledWh === 0 ? [] : { subject, unbilledWh, isAtHand: register.moves[0]!.atMs <= neededMs };
+    if (unbilledWh === 0) return [];
+
+    return { subject, meter: flow.saved!.id, unbilledWh, isAtHand: register.moves[0]!.atMs <= neededMs };
   });
 }
 
@@ -128,6 +141,6 @@ export function listEarlierGaps(month: BilledMonth): EarlierGap[] {
 
     const unbilledWh = measure(flow.series!, last.startMs, edgeMs).wh;
     const isMoved = register.steps.some((step) => step.isOwn && step.startMs < edgeMs && edgeMs < step.endMs);
-    return { subject, unbilledWh, isAtHand: true, isMoved };
+    return { subject, meter: flow.saved!.id, unbilledWh, isAtHand: true, isMoved };
   });
 }

@@ -25,9 +25,10 @@ type Recalculate = (
 const formatRevision = (month: string, flag: string): string =>
   `billing close --month ${month} --revise${flag} --estimate similar-days`;
 
-function describeMismatch({ subject, unbilledWh }: Mismatch, previous: string, flag: string): string {
+function describeMismatch({ subject, meter, unbilledWh }: Mismatch, previous: string, flag: string): string {
+  const entry = JSON.stringify({ meter, replacedOn: 'YYYY-MM-DD' });
   const difference = `${withKwh(Math.abs(unbilledWh))} ${unbilledWh > 0 ? 'more' : 'less'}`;
-  return `${subject} counted ${difference} than was billed up to the end of ${previous}; with the downloads of both months in one folder (--readings), run "${formatRevision(previous, flag)}" first. Only if the meter was replaced, set "checkTotals" to false for the new one's file in "fileChoices"`;
+  return `${subject} counted ${difference} than was billed up to the end of ${previous}; with the downloads of both months in one folder (--readings), run "${formatRevision(previous, flag)}" first. Only if the meter was replaced, append ${entry} to "meterChoices", with that day`;
 }
 
 /** A revision that changes no amount is not recorded, so it cannot be demanded. */

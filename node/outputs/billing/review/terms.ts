@@ -1,6 +1,8 @@
 /** The prices, VAT and bank account that differ from the last close. */
 import { isDeepStrictEqual } from 'node:util';
 import type { CommunityFile } from '../../../inputs/community/file/schema.ts';
+import { localDayStartUtcMs } from '../../../platform/time/local-time.ts';
+import { HOUR_MS } from '../../../platform/util/time.ts';
 import type { Issue } from '../model/invoice.ts';
 import {
   lastDayOf,
@@ -62,6 +64,16 @@ function describeDifferences(before: Values, after: Values, when = ''): Change[]
 const describeUndated = ({ month }: Issue, key: string): string =>
   `a change without a date applies to all of ${month} (to start it later, restore the old value and use ${key})`;
 
+/** Two months in different zones do not meet. Local times move with the zone, so only they still follow each other. */
+function describeSeam({ month, terms }: Issue, last: Issue): string | false {
+  const findStart = (timeZone: string) => localDayStartUtcMs(`${month}-01`, timeZone);
+  const hours = (findStart(terms.timeZone) - findStart(last.terms.timeZone)) / HOUR_MS;
+  if (last.month === month || hours === 0) return false;
+
+  const months = hours > 0 ? `neither ${last.month} nor ${month}` : `both ${last.month} and ${month}`;
+  return `unless the meter files have local times without an offset, ${Math.abs(hours)} h are billed in ${months} ("billing close --month ${last.month} --revise --reprice" gives that month the new zone, and the file's prices)`;
+}
+
 /** `newest` is the last issue of the books, which has the issuer's latest details. */
 export function reviewTerms(file: CommunityFile, issue: Issue, last: Issue, newest: Issue): Change[] {
   const isRevision = issue.revision > 1;
@@ -76,6 +88,7 @@ export function reviewTerms(file: CommunityFile, issue: Issue, last: Issue, newe
 
   return [
     ...describeDifferences(nameSettings({ ...last, issuer: newest.issuer }), nameSettings(issue)),
+    ...labelChanges('terms', [describeSeam(issue, last)]),
     ...rates,
     ...labelChanges('terms', [isUndated && describeUndated(issue, 'billing.changes')]),
   ];
