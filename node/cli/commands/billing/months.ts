@@ -15,6 +15,7 @@ import {
   type Bill,
   type BilledMonth,
   explainMissingInvoice,
+  explainPartialSum,
   groupCents,
   isInvoiced,
   type MonthReading,
@@ -95,8 +96,9 @@ function billLines({ bills: [bill], currency }: BilledMonth): string[] {
 }
 
 /** The statements' amounts no longer apply, so only the invoices' totals are listed. */
-function invoicedLines({ bills }: BilledMonth, invoicedCents: MonthReading['invoicedCents']): string[] {
-  const rows = bills.map(({ member, displayName, name }) => {
+function invoicedLines(reading: MonthReading): string[] {
+  const { billed, invoicedCents } = reading;
+  const rows = billed.bills.map(({ member, displayName, name }) => {
     const cents = invoicedCents[member];
     return [
       displayName ?? member,
@@ -106,18 +108,19 @@ function invoicedLines({ bills }: BilledMonth, invoicedCents: MonthReading['invo
     ];
   });
   const total = sumBy(Object.values(invoicedCents), (cents) => cents ?? 0);
+  const totalRow = ['total', '', centsText(total), explainPartialSum(reading)];
 
   return [
-    ...tableLines(['MEMBER', 'NAME', '>INVOICED', ''], [...rows, ['total', '', centsText(total), '']]),
+    ...tableLines(['MEMBER', 'NAME', '>INVOICED', ''], [...rows, totalRow]),
     'A negative amount is owed to the member.',
   ];
 }
 
 function previewLines(reading: MonthReading, isOneMember: boolean): string[] {
-  const { billed, paidSinceCents, invoicedCents } = reading;
+  const { billed, paidSinceCents } = reading;
   if (isInvoiced(reading)) {
     return [
-      ...invoicedLines(billed, invoicedCents),
+      ...invoicedLines(reading),
       `${billed.month} is final and invoiced. The invoices have the items, and the books what is still open.`,
     ];
   }

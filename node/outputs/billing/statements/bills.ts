@@ -2,6 +2,7 @@
 
 import { createHasher, listCorrections } from '../../../chain/accounting/corrections.ts';
 import { findInvoiced, isCleared, type Ledger } from '../../../chain/accounting/invoiced.ts';
+import { countText } from '../../../platform/util/text.ts';
 import { withKwh } from '../../reports/format.ts';
 import { kindText, type Line } from '../../reports/statement/rows.ts';
 import { type Activity, balancesOf, type Caller, readActivity } from '../activity.ts';
@@ -238,4 +239,10 @@ export const isInvoiced = ({ invoicedCents }: Pick<MonthReading, 'invoicedCents'
 export function explainMissingInvoice(cents: number | null | undefined): string {
   if (cents === undefined) return 'the chain shows no total';
   return cents === null ? 'revised, and not invoiced again yet' : '';
+}
+
+/** Says that a sum of the invoiced totals is not the month's; empty if every member has one. */
+export function explainPartialSum({ billed, invoicedCents }: Omit<MonthReading, 'paidSinceCents'>): string {
+  const missing = billed.bills.filter(({ member }) => invoicedCents[member] == null).length;
+  return missing === 0 ? '' : `without ${countText(missing, 'member')}`;
 }

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { homeChain, INVOICED } from '../../../daemon/api/testing/home-chain.ts';
-import { readBills } from './bills.ts';
+import { explainPartialSum, readBills } from './bills.ts';
 
 async function readInvoiced(postings, month = '2027-10') {
   const chain = homeChain(postings);
@@ -17,4 +17,12 @@ it("gives a month's invoiced total, and none while a revision awaits its invoice
   expect(await readInvoiced([...revised, ['correction-credit', 0.25, 'clear/p-0000/0/2']])).toEqual({
     'p-0000': 105,
   });
+});
+
+it('says when a sum leaves out a member whose total is revised or not on the chain', () => {
+  const billed = { bills: ['p-0000', 'p-0001', 'p-0002'].map((member) => ({ member })) };
+  const explain = (invoicedCents) => explainPartialSum({ billed, invoicedCents });
+
+  expect(explain({ 'p-0000': 80, 'p-0001': 0, 'p-0002': -5 })).toBe('');
+  expect(explain({ 'p-0000': 80, 'p-0001': null })).toBe('without 2 members');
 });

@@ -3,7 +3,11 @@
 import { sumBy } from '../../../../platform/util/sums.ts';
 import { centsText } from '../../../billing/cents.ts';
 import { spanText } from '../../../billing/period.ts';
-import { explainMissingInvoice, type MonthReading } from '../../../billing/statements/bills.ts';
+import {
+  explainMissingInvoice,
+  explainPartialSum,
+  type MonthReading,
+} from '../../../billing/statements/bills.ts';
 import { AccountLink, Figure, Panel, Table } from '../../app/parts.tsx';
 import { messages } from '../../messages.ts';
 
@@ -11,6 +15,8 @@ const text = messages.billing;
 
 export function InvoicedMonth({ billed, invoicedCents }: MonthReading) {
   const { bills, currency, timeZone } = billed;
+  const caveat = explainPartialSum({ billed, invoicedCents });
+  const formatLabel = (label: string): string => (caveat === '' ? label : `${label}, ${caveat}`);
   const formatSide = (sign: number): string =>
     `${centsText(sumBy(Object.values(invoicedCents), (cents) => Math.max(0, sign * (cents ?? 0))))} ${currency}`;
   const formatTotal = (cents: number | null | undefined): string => (cents == null ? '–' : centsText(cents));
@@ -18,8 +24,8 @@ export function InvoicedMonth({ billed, invoicedCents }: MonthReading) {
   return (
     <>
       <dl className="figures">
-        <Figure label={text.invoicedTo} value={formatSide(1)} />
-        <Figure label={text.credited} value={formatSide(-1)} />
+        <Figure label={formatLabel(text.invoicedTo)} value={formatSide(1)} />
+        <Figure label={formatLabel(text.credited)} value={formatSide(-1)} />
       </dl>
       <p className="quiet below">
         {spanText(billed, billed)} ({timeZone}). {text.invoiced}
