@@ -47,7 +47,7 @@ export function billFacts(bill: Bill, currency: string): [string, string][] {
 export function billNotices({ simulated, membershipEnded, estimatedSteps, savingBasis }: Bill): string[] {
   return [
     savingBasis !== undefined &&
-      "This month was settled again on the grid operator's data. The amounts here are provisional; the difference is booked in a later month.",
+      "This month was settled again, on the grid operator's data wherever there were any. The amounts here are provisional; the difference is booked in a later month.",
     savingBasis === 'final' && 'The saving is the final one.',
     savingBasis === 'unknown' &&
       'To see the final saving, check your settlement file with: wattmesh billing verify',
