@@ -74,7 +74,8 @@ const flatFile = (kwh: number) => [
 it('reads the same steps in pages of any size', async () => {
   const handlers = billingHandlers(queriesOf(chain.access), { blocks: 3, readings: 2 });
   const paged = {
-    call: (method: 'billing_getSteps', params: never) => handlers[method](params, { access: 'read' }),
+    call: (method: 'billing_getSteps', params: never) =>
+      handlers[method]({ detail: 'totals', ...params }, { access: 'read' }),
   };
   const period = await chain.call('billing_getPeriod', { month: '2027-11' });
   const { recorded } = await readChainMonth(chain as Client, period);
@@ -250,7 +251,7 @@ it('continues books that were kept from files, and clears the ledger to their ba
   expect(await previewOctober()).toContain('2027-10 is final on the chain. An invoice may differ');
   expect(await cosign()).toMatchObject({ code: 0, err: expect.stringContaining('p-0001: payout of 0.76') });
   expect(await previewOctober()).toMatch(
-    /p-0000 +-0\.37\np-0001 +0\.44\np-0002 +0\.44\ntotal +0\.51\n.*is final and invoiced/s,
+    /Roof +-0\.37\n.*Bakery +0\.44\n.*Flat +0\.44\ntotal +0\.51\n.*is final and invoiced/s,
   );
   expect(balances()).toEqual([1.46, -1.2, -0.44]);
   expect([await savingAt(0), await savingAt(1)]).toEqual([16, 16]);

@@ -226,13 +226,17 @@ describe('records', () => {
     expect((await call('lab_getPolicyResults', { steps: 7 })).isComplete).toBe(false);
   });
 
-  it('of another node are read only while it is stopped', async () => {
+  it('of another node are read only while it is stopped or dead', async () => {
     const { call, refuse, folder } = await createLab();
     const params = { node: 'n02', steps: 0 };
     writeLines(
       join(folder, 'nodes/n02/journal.jsonl'),
       [10, 20].map((atMs) => ({ event: 'alive', atMs })),
     );
+    expect((await call('lab_getActivity', params)).disturbances).toHaveLength(1);
+
+    const running = { url: 'http://127.0.0.1:1', p2p: [], pid: process.pid, startedMs: 0, peerId: '' };
+    writeLines(join(folder, 'nodes/n02/running.json'), [running]);
     expect(await refuse('lab_getActivity', params)).toBe('NODE_UNKNOWN');
 
     writeLines(join(folder, 'nodes/n02/stopped'), []);

@@ -61,7 +61,7 @@ describe.each([VERSIONS[0], VERSIONS.at(-1)])('timelines on protocol %i', (versi
     const placed = await cli('market', 'order', 'buy', '--kwh', '0.03', '--max', '0', '--step', String(step));
     const { genesis } = fixture.access.core.chain.rules;
     const isLate = fixture.access.nowMs() >= deliveryStartMs(genesis, step);
-    expect(placed.err).toMatch(isLate ? /^warning: by this node's clock .*\n$/ : /^$/);
+    expect(placed.err).toMatch(isLate ? /^warning: step \d+ is about to close.*\n$/ : /^$/);
     const [, low] = /Follow it: wattmesh chain tx (\w{64}) --rpc /.exec(placed.out);
 
     const pending = await follow(high);

@@ -339,6 +339,14 @@ function noteGap(reached: HeaderNode, records: Records, commit: CommitRecord): v
 
 function noteLostTip(records: Records, commit: CommitRecord | null, reached: HeaderNode): void {
   if (commit === null || commit.tipHeight === reached.height) return;
+
+  // A crash can store a block without its commit record, which loses nothing.
+  if (
+    commit.tipHeight < reached.height &&
+    ancestorAt(reached, commit.tipHeight)?.idHex === commit.tipId.toHex()
+  )
+    return;
+
   records.damage.push({
     what: 'tip',
     height: commit.tipHeight,
