@@ -29,6 +29,9 @@ function appendLine(dataDir: string, error: unknown, msg: string): void {
 
 /** For an error that ends a start before the log is open. The log of a node that already runs is left alone. */
 export function logEarlyFailure(dataDir: string, error: unknown): void {
+  // A folder that never existed has no log, and checking it would report it as deleted.
+  if (!existsSync(dataDir)) return;
+
   const running = readRunningFile(dataDir);
   const isSecond = running !== null && running.pid !== process.pid && isProcessAlive(running);
   if (!isSecond && checkFolder(dataDir) === null) appendLine(dataDir, error, 'the node cannot start');
