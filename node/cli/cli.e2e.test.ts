@@ -1,3 +1,4 @@
+import { createHmac } from 'node:crypto';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -136,7 +137,10 @@ describe('the command line', () => {
     [['frobnicate', 'now'], 'See: wattmesh --help'],
     [['testnt'], 'Did you mean: wattmesh testnet'],
     [['chain', 'blok'], 'Did you mean: wattmesh chain block'],
-    [['chain'], 'expected a subcommand: info, show, blocks, block, reorgs, tx, mempool, verify, proof'],
+    [
+      ['chain'],
+      'expected a subcommand: info, show, blocks, block, reorgs, tx, mempool, verify, trace, compare, proof',
+    ],
     [['chain', 'tx'], 'missing argument'],
     [['status', '--jsno'], 'unknown argument: jsno'],
     [['market', 'step', 'x'], 'step is not a number'],
@@ -235,13 +239,21 @@ describe('the command line', () => {
   });
 
   it('finds the node of a data folder and sends its token', async () => {
-    const { url, seen } = await serve(() => ({ result: { enabled: false } }));
-    const running = { url, p2p: [], pid: 1, startedMs: 0, peerId: 'x' };
+    const prove = ({ nonce }) => ({
+      proof: createHmac('sha256', 'secret').update(`wattmesh-token-proof:${nonce}`).digest('hex'),
+    });
+    const { url, seen } = await serve((method, params) => ({
+      result: method === 'rpc_proveToken' ? prove(params) : { enabled: false },
+    }));
+    const running = { url, p2p: [], pid: 1, startedMs: 0, peerId: 'x', provesToken: true };
     writeFileSync(dataFolder(home).running, JSON.stringify(running));
     writeFileSync(dataFolder(home).token, 'secret\n');
     const { code, out } = await run('mine', 'stop', '--data-dir', home, '--json');
     expect({ code, result: JSON.parse(out) }).toEqual({ code: 0, result: { enabled: false } });
-    expect(seen).toEqual([{ method: 'mining_stop', params: undefined, authorization: 'Bearer secret' }]);
+    expect(seen).toEqual([
+      { method: 'rpc_proveToken', params: expect.anything(), authorization: undefined },
+      { method: 'mining_stop', params: undefined, authorization: 'Bearer secret' },
+    ]);
   });
 
   it('exits with code 7 when a chain does not verify, and names the block', async () => {

@@ -1,7 +1,6 @@
 /** Lifts the bans that a testnet's nodes have imposed by themselves. */
 import { listStopped } from '../../node/daemon/testnet-support/stop-marks.ts';
-import { ignoreCodes } from '../../node/platform/util/errors.ts';
-import { adminCall } from './control.ts';
+import { adminCall, isSilence } from './control.ts';
 import { listHomes } from './locate.ts';
 import { runningNodes, type Testnet } from './state.ts';
 
@@ -19,7 +18,10 @@ export interface LiftedBans {
   silent: string[];
 }
 
-const ignoreSilence = ignoreCodes('RPC_TIMEOUT', 'NODE_UNREACHABLE', 'NODE_NOT_RUNNING');
+function ignoreSilence(error: unknown): null {
+  if (isSilence(error)) return null;
+  throw error;
+}
 
 async function liftOnNode(
   testnet: Testnet,

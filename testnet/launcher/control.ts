@@ -6,10 +6,10 @@ import { mapPool } from '../../node/daemon/rpc/concurrency.ts';
 import { listStopped } from '../../node/daemon/testnet-support/stop-marks.ts';
 import { METERS, nodeFolder, processFolder } from '../../node/inputs/community/folder.ts';
 import { type ManifestNode, portsOf } from '../../node/inputs/community/manifest.ts';
-import { readGuardedToken } from '../../node/inputs/config/folder-secrets.ts';
+import { isUnproven, readGuardedToken } from '../../node/inputs/config/folder-secrets.ts';
 import { readRunningFile } from '../../node/inputs/config/running-file.ts';
 import { requireFolder } from '../../node/platform/files/folder-watch.ts';
-import { WattmeshError } from '../../node/platform/util/errors.ts';
+import { hasCode, WattmeshError } from '../../node/platform/util/errors.ts';
 import { holdPorts, isPortFree } from '../setup/ports.ts';
 import { waitUntil } from '../setup/wait.ts';
 import { isResponding, type StartOptions, startNode } from './launcher.ts';
@@ -83,6 +83,10 @@ export function adminCall(testnet: Testnet, name: string): RpcCall {
   if (running === null || !runningNodes(testnet.dir, testnet.manifest).has(name)) throw notRunningError(name);
   return callOf({ url: running.url, token: readGuardedToken(root) });
 }
+
+/** Whether an `adminCall` got no answer. A node that does not know its folder's token has answered. */
+export const isSilence = (error: unknown): boolean =>
+  hasCode(error, 'RPC_TIMEOUT', 'NODE_UNREACHABLE', 'NODE_NOT_RUNNING') && !isUnproven(error);
 
 /** Shuts down a node that shares its process; the other nodes keep running. */
 async function stopSharedNode(testnet: Testnet, name: string): Promise<ProcessRecord> {

@@ -407,9 +407,9 @@ it('a fault that its node refuses is reported, and not stored', async () => {
   writeFileSync(path, 'outdated');
   onTestFinished(() => writeFileSync(path, 'token-n01'));
 
-  expect((await attempt('black-hole n01')).err).toContain('RPC_UNAUTHORISED');
+  expect((await attempt('black-hole n01')).err).toContain('is not its node');
   expect(existsSync(faultsPath(dir))).toBe(false);
-  expect((await attempt('heal --json')).err).toContain('RPC_UNAUTHORISED');
+  expect((await attempt('heal --json')).err).toContain('is not its node');
 });
 
 describe('corrupt', () => {

@@ -18,9 +18,9 @@ import type { Manifest } from '../../node/inputs/community/manifest.ts';
 import { writeFileAtomic } from '../../node/platform/files/atomic-write.ts';
 import { requireFolder } from '../../node/platform/files/folder-watch.ts';
 import { ANY_PEER, EXCEPT, type LinkRule } from '../../node/platform/p2p/faults/link-rules.ts';
-import { hasCode, WattmeshError } from '../../node/platform/util/errors.ts';
+import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
-import { adminCall, notRunningError, sharersOf } from '../launcher/control.ts';
+import { adminCall, isSilence, notRunningError, sharersOf } from '../launcher/control.ts';
 import { listDown } from '../launcher/deaths.ts';
 import { requireNode } from '../launcher/locate.ts';
 import { guardPaused } from '../launcher/pause-guard.ts';
@@ -82,7 +82,7 @@ export async function imposeEverywhere(testnet: Testnet, only?: readonly string[
   return names.filter((name, i) => {
     const outcome = outcomes[i]!;
     if (outcome.status === 'fulfilled') return paused.includes(name);
-    if (hasCode(outcome.reason, 'RPC_TIMEOUT', 'NODE_UNREACHABLE', 'NODE_NOT_RUNNING')) return true;
+    if (isSilence(outcome.reason)) return true;
     throw outcome.reason;
   });
 }
