@@ -50,7 +50,7 @@ async function closeYear(first: string[], isMonthly: boolean, repaired = first) 
 
     if (
       downloads !== repaired &&
-      /but its register counted .*; download \S+ again\. If the difference/.test(text) &&
+      /but its register counted .*; download \S+ again; if the difference/.test(text) &&
       tries > 0
     ) {
       const count = arrived;
