@@ -60,6 +60,8 @@ export interface Origin {
   readonly opposite: readonly string[];
   /** Whether the user has said in which direction these columns flow. */
   readonly isChosen: boolean;
+  /** The entry of `fileChoices`, as text, that alone directs columns headed as a draw. It may be another meter's answer. */
+  readonly meterlessEntry: string | undefined;
   /** Set if the file decides whether an import may be solar generation, whichever of its days are billed. */
   readonly isSolar: boolean | undefined;
   /** Whether the series is only what is left after sharing. */

@@ -74,13 +74,33 @@ function offerTwoDirections(flow: DirectedFlow, file: FileSeries): string {
   return `if ${question}, ${offer('swapped')}${swapping}. If the headings are right, ${offer('both')}${completing}`;
 }
 
-const offerDirections = (flow: DirectedFlow, file: FileSeries): string =>
-  listOppositeColumns(flow).length > 0 ? offerTwoDirections(flow, file) : offerOneDirection(flow, file);
+function offerDirections(flow: DirectedFlow, file: FileSeries): string {
+  const isTwoWay = listOppositeColumns(flow).length > 0;
+  const offers = isTwoWay ? offerTwoDirections(flow, file) : offerOneDirection(flow, file);
+
+  // Such an entry would go on directing other meters, and hide a tariff that was empty when it was saved.
+  const entry = file.origin!.meterlessEntry;
+  return entry === undefined ? offers : `delete ${entry} from "fileChoices". Then, ${offers}`;
+}
+
+/** An entry for a roof's file also turns the homes in that file, and in files of a similar name, into producers. */
+export function describeMeterlessExport(flow: DirectedFlow): Fault | undefined {
+  const { name, channel, byFile, span } = flow;
+  const file = selectFiles(byFile, span).find(({ origin }) => origin!.meterlessEntry !== undefined);
+  if (file === undefined || isDrawn(channel) || listOppositeColumns(flow).length > 0) return undefined;
+
+  const columns = listOf([file.origin!.columns].flat());
+  const problem = `${columns} is read as the ${name} only because of an entry that names no meter`;
+  return { problem, remedy: offerDirections(flow, file) };
+}
+
+const isAnswered = ({ origin }: FileSeries): boolean =>
+  origin!.isChosen && origin!.meterlessEntry === undefined;
 
 /** A roof that is billed as consumption owes what it should earn. Only the user can tell it from a pool's pump. */
 export function describeSolarDraw(flow: DirectedFlow, timeZone: string): Fault | undefined {
   const { name, channel, series, byFile, span } = flow;
-  const file = selectFiles(byFile, span).find(({ origin }) => !origin!.isChosen && origin!.isSolar !== false);
+  const file = selectFiles(byFile, span).find((own) => !isAnswered(own) && own.origin!.isSolar !== false);
   if (file === undefined || !isDrawn(channel)) return undefined;
 
   const billed = sliceSeries(series, span)!;

@@ -6,7 +6,12 @@ import { findMismatch } from '../../inputs/meter-exports/sum-check.ts';
 import { sumBy } from '../../platform/util/sums.ts';
 import { withKwh } from '../reports/format.ts';
 import { minuteText } from '../reports/statement/rows.ts';
-import { type DirectedFlow, describeContradiction, describeSolarDraw } from './direction-faults.ts';
+import {
+  type DirectedFlow,
+  describeContradiction,
+  describeMeterlessExport,
+  describeSolarDraw,
+} from './direction-faults.ts';
 import { type Fault, formatEntry, NAMELESS_REMEDY, selectFiles } from './meter-entries.ts';
 
 type BilledFlow = FilledSeries & DirectedFlow;
@@ -80,6 +85,7 @@ export function describeFileFault(flow: BilledFlow, timeZone: string, isPaired =
     describeSums(flow, timeZone) ??
     describePower(flow) ??
     describeSolarDraw(flow, timeZone) ??
+    describeMeterlessExport(flow) ??
     (isPaired ? undefined : describeContradiction(flow));
   return fault && formatFault(fault, flow);
 }

@@ -7,13 +7,14 @@ const sun = (hour) => Math.round(3000 * Math.max(0, Math.sin((((hour % 24) - 6) 
 const read = (file, options = {}) => startJune(file, { left: '2026-06-02' }, choose(options)).read();
 const readWith = (file, entry) => startJune(file, { left: '2026-06-02' }, { meterChoices: [entry] }).read();
 
-it('stops at an import that follows the sun, until its column is chosen', () => {
+it('stops at an import that follows the sun, until its column is chosen for its layout', () => {
   const file = writeRows('Import (kWh)', (hour) => kwh(sun(hour)), DAYS);
+  const layout = 'Start | Import (kWh)';
 
   expect(read(file).stop).toMatch(/"direction":"export".*"direction":"import"/);
   expect(read(file, { direction: 'import' }).stop).toContain('like solar generation');
-  expect(read(file, { importColumn: 'Import (kWh)' })).toMatchObject({ stop: '', warnings: [] });
-  expect(read(file, { exportColumn: 'Import (kWh)' })).toMatchObject({ stop: '', wh: 0 });
+  expect(read(file, { layout, importColumn: 'Import (kWh)' })).toMatchObject({ stop: '', warnings: [] });
+  expect(read(file, { layout, exportColumn: 'Import (kWh)' })).toMatchObject({ stop: '', wh: 0 });
 });
 
 it('stops at a remainder as the only import, even if it is chosen', () => {

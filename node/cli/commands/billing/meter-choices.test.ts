@@ -165,6 +165,44 @@ it('reads a tariff that was empty when the other was chosen', () => {
   expect(read({ meterChoices })).toEqual({ stop: '', energy: [[0, SUN_WH + NIGHT_WH]] });
 });
 
+it.each([
+  ['exportColumn', use, USE_WH],
+  ['importColumn', sun, SUN_WH],
+])("stops at a file's %s that answered the solar stop for another meter", (key, flow, wh) => {
+  const write = (meter, own) => writeRows('Meter,Import (kWh)', (hour) => `${meter},${kwh(own(hour))}`, DAYS);
+  const { read } = start({ 'all-a': write('M1000001', flow), 'all-b': write('M1000002', sun) }, [
+    { name: 'Home', meter: 'M1000001' },
+    { name: 'Roof', meter: 'M1000002' },
+  ]);
+  const fileChoices = [{ files: 'e/all-*.csv', [key]: 'Import (kWh)' }];
+
+  const { stop } = read({ fileChoices });
+  expect(stop).toContain(`delete ${JSON.stringify(fileChoices[0])} from "fileChoices"`);
+
+  const [, home, roof] = listEntries(stop);
+  const right = {
+    stop: '',
+    energy: [
+      [wh, 0],
+      [0, SUN_WH],
+    ],
+  };
+  expect(read({ meterChoices: [home, roof] })).toEqual(right);
+  expect(read({ meterChoices: [home, roof], fileChoices })).toEqual(right);
+});
+
+it("stops at a file's answer to the solar stop that hides a tariff", () => {
+  const { read } = start({ flat: writeFlows('Bezug HT (kWh),Bezug NT (kWh)', sun, night) });
+  const entry = { files: 'e/flat.csv', importColumn: 'Bezug HT (kWh)' };
+
+  const { stop } = read({ fileChoices: [entry] });
+  expect(stop).toContain(`delete ${JSON.stringify(entry)}`);
+  expect(read({ meterChoices: listEntries(stop).slice(1) })).toEqual({
+    stop: '',
+    energy: [[SUN_WH + NIGHT_WH, 0]],
+  });
+});
+
 it('takes an import of Fluvius for one, even if it follows the sun', () => {
   const at = (hour) => `0${1 + Math.floor(hour / 24)}-06-2026;${String(hour % 24).padStart(2, '0')}:00:00`;
   const rows = range(0, 72).map(
