@@ -68,3 +68,11 @@ it.each([
   const exits = readHistory(testnet).events.filter(({ fault }) => fault === 'exit');
   expect(exits.map(({ nodes }) => nodes)).toEqual(expected);
 });
+
+it('records another death of a node that was started again after its first', () => {
+  const testnet = loseTwoMiners();
+  writeNodeProcess(testnet.dir, 'n03', { ...readNodeProcess(testnet.dir, 'n03'), startedMs: 6000 });
+  const actions = [{ kind: 'exit', nodes: ['n02', 'n03'], realMs: 5000 }];
+
+  expect(describeNewDeaths(testnet, listDeaths(testnet), actions)).toMatchObject([{ nodes: ['n03'] }]);
+});

@@ -1,8 +1,6 @@
 /** Balance changes and past balances against the states of the blocks, and members' transactions against their bodies. */
 import { describe, expect, it, vi } from 'vitest';
-import { createGenesisState } from '../../../chain/consensus/genesis.ts';
-import { isProven } from '../../../chain/core/light/proven-state.ts';
-import { accountSigner, balanceOf, decree } from '../../../chain/market/testing/helpers.ts';
+import { balanceOf, decree } from '../../../chain/market/testing/helpers.ts';
 import {
   AGGREGATOR,
   accountName,
@@ -12,14 +10,12 @@ import {
 } from '../../../chain/protocol/accounts.ts';
 import { kindOf, transactionIdHex } from '../../../chain/protocol/codec.ts';
 import { snapshotKey } from '../../../platform/storage/layout.ts';
-import { createMemoryStore } from '../../../platform/storage/testing/memory-store.ts';
 import { buildPayloadSchema } from '../../rpc/schema/payloads.ts';
-import { serving, syncTo } from '../../store/chain/testing/long-chain.ts';
-import { readLightChain } from '../../store/light/open-light-chain.ts';
 import { listMemberTransactions } from '../member-transactions.ts';
 import { queriesOf } from '../queries.ts';
 import { callersOf, VERSIONS } from '../testing/access.ts';
 import { createBusyChain, JOINER, type Mined } from '../testing/busy-chain.ts';
+import { followLightly } from '../testing/light-follower.ts';
 
 const MEMBERS = [0, 1, 2, 3, JOINER];
 const ACCOUNTS = [...MEMBERS, AGGREGATOR, NETWORK_OPERATOR, FUND, TREASURY];
@@ -95,36 +91,6 @@ async function prune(access, { node, execution }) {
   const chain = { ...access.core.chain, baseHeight: () => node.height, block: () => undefined };
   const block = async (height, id) => (height > node.height ? access.store.block(height, id) : null);
   return callersOf({ ...access, core: { ...access.core, chain }, store: { ...access.store, block } });
-}
-
-/** A light node of a member. With `baseHeight`, it has no totals up to there, as after a start at a checkpoint. */
-async function followLightly(full, member, baseHeight = 0) {
-  const { chain } = full.core;
-  const signer = accountSigner(member);
-  const block = { signedHeader: chain.genesis.signed, transactions: [] };
-  const { core, store } = await readLightChain(createMemoryStore(new Map()), {
-    rules: chain.rules,
-    beginning: { block, state: createGenesisState(chain.rules.genesis) },
-    accountKey: signer.publicKey,
-    randomSeed: 1n,
-  });
-  store.index.enable();
-
-  const ask = serving(full);
-  const own = core.chain;
-  const isSynced = () => own.tip().idHex === chain.tip().idHex && isProven(own.execution(own.tip()).state);
-  await syncTo({ core, store }, Number.POSITIVE_INFINITY, async (...args) =>
-    isSynced() ? null : ask(...args),
-  );
-
-  const config = { ...full.config, roles: ['light'], member };
-  return callersOf({
-    ...full,
-    core: { ...core, chain: { ...own, baseHeight: () => baseHeight } },
-    store,
-    signer,
-    config,
-  });
 }
 
 function changeFeeShare({ core }, sequence) {
