@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { buildGenesis } from '../../node/inputs/community/genesis.ts';
 import { createManifest, portsOf } from '../../node/inputs/community/manifest.ts';
 import { writeDataFolders } from '../setup/folders.ts';
-import { holdPorts } from '../setup/ports.ts';
+import { holdPorts, reservePorts } from '../setup/ports.ts';
 import { addNode, newNodeName, removeNode, updateNode } from './members.ts';
 import { findTestnet } from './state.ts';
 
@@ -25,8 +25,11 @@ async function createFolder(portBase) {
 }
 
 it("gives an added node the next free ports after the testnet's own", async () => {
-  // Below the ranges that launchers draw.
-  const first = await createFolder(19_300);
+  // Other launchers leave a claimed block alone, also once its ports are released.
+  const block = await reservePorts(20);
+  await block.releaseAll();
+
+  const first = await createFolder(block.base);
   const last = Math.max(...first.manifest.nodes.flatMap(portsOf));
   const { testnet, node } = await addNode(first);
   expect(portsOf(node)).toEqual([last + 1, last + 2]);

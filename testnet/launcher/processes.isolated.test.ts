@@ -35,9 +35,12 @@ describe('ports', () => {
       await expect(reservePorts(4, base)).rejects.toMatchObject({ code: 'PORT_RANGE' });
     }
 
-    const last = await reservePorts(1, 65_535);
-    await last.releaseAll();
-    expect(last.base).toBe(65_535);
+    // Another program may have the last port.
+    const outcome = await reservePorts(1, 65_535).then(
+      (range) => range.releaseAll().then(() => range.base),
+      ({ code }) => code,
+    );
+    expect(outcome).toBeOneOf([65_535, 'PORT_BUSY']);
   });
 });
 

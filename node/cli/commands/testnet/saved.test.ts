@@ -12,6 +12,7 @@ import {
 import { readPacedMark, writePacedMark } from '../../../../testnet/launcher/paced-mark.ts';
 import { writeClock } from '../../../../testnet/launcher/state.ts';
 import * as pacedUp from '../../../../testnet/network/clock/paced-up.ts';
+import * as ports from '../../../../testnet/setup/ports.ts';
 import { scriptTestnet } from '../../../../testnet/testing/scripted-testnet.ts';
 import * as build from '../../../platform/files/node-script.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
@@ -29,10 +30,9 @@ beforeEach(() => {
     cpSync(from, to, { recursive: true });
     return { dir: to, manifest: { nodes: [] } };
   });
-  vi.spyOn(pacedUp, 'bringUpPaced').mockImplementation(async (opened) => {
-    await opened.ports.releaseAll();
-    return [];
-  });
+  // Any running testnet may have the manifest's ports.
+  vi.spyOn(ports, 'holdPorts').mockResolvedValue({});
+  vi.spyOn(pacedUp, 'bringUpPaced').mockResolvedValue([]);
 });
 
 const restore = (options = '') => runTyped(`testnet up --from saved --json --dir copy ${options}`);
@@ -51,7 +51,7 @@ it.each([
 ])("gives the test kit's folder with %j a manual clock: %s", async (options, isManual) => {
   rmSync('saved/paced.json');
 
-  await restore(options);
+  expect(await restore(options)).toMatchObject({ code: 0 });
   expect(readPacedMark('copy').manualClock).toBe(isManual);
 });
 
@@ -86,8 +86,7 @@ it('removes half a copy, so that the same command works afterwards', async () =>
 
 it('makes the copy the most recent testnet only if it starts, and else names it in the remedy', async () => {
   rememberTestnet(resolve('earlier'));
-  pacedUp.bringUpPaced.mockImplementationOnce(async ({ ports }, { isPrivate }) => {
-    await ports.releaseAll();
+  pacedUp.bringUpPaced.mockImplementationOnce(async (_, { isPrivate }) => {
     expect(isPrivate).toBe(true);
     throw new WattmeshError({
       code: 'TESTNET_NOT_READY',
