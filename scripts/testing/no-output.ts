@@ -16,6 +16,8 @@ for (const stream of [process.stdout, process.stderr]) {
   };
 }
 
-afterAll(() => {
+afterAll(async () => {
+  // A process warning is printed in the next tick, which a file of synchronous tests never reaches.
+  await new Promise((resolve) => process.nextTick(resolve));
   expect(printed.join(''), "a test printed; capture that with vi.spyOn(process.stdout, 'write')").toBe('');
 });

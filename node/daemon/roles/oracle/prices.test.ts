@@ -25,7 +25,7 @@ function write(text: string, writtenMs = NOW_MS - HOUR_MS): void {
 }
 const hoursFrom = (startMs: number, prices: readonly number[]) =>
   [
-    'utc,price',
+    'utc,price (EUR/MWh)',
     ...prices.map((price, i) => `${new Date(startMs + i * HOUR_MS).toISOString()},${price}`),
   ].join('\n');
 const open = () => openPriceFile({ path, nowMs: () => NOW_MS, timeZone: 'Europe/Rome', log: { warn } });

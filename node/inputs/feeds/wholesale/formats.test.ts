@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { tempFiles } from '../../tables/testing/temp-files.ts';
 import { SHEET_FORMATS, writeMergedSheet } from '../../tables/testing/workbook.ts';
 import { readPriceFile } from './load.ts';
@@ -14,6 +14,12 @@ const naming = (flag: string) =>
   expect.objectContaining({ code: 'PRICE_FILE_FORMAT', remedy: expect.stringContaining(flag) });
 const AT = '2025-01-15T00:00Z';
 
+// Many of these files state no unit, which is a warning.
+beforeEach(() => {
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  return () => warn.mockRestore();
+});
+
 it('reads a row per day with a column per hour', () => {
   const hours = Array.from({ length: 24 }, (_, i) => i + 1);
   const text = `Day (CET);${hours.map((hour) => `Hour ${hour}`).join(';')};Baseload\n15.01.2025;${hours.join(';')};12,5`;
@@ -22,13 +28,11 @@ it('reads a row per day with a column per hour', () => {
 });
 
 it('notes and warns of dates that mix two orders', () => {
-  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
-  onTestFinished(() => warn.mockRestore());
   const text = 'time (UTC);EUR/MWh\n01.04.2026 00:00;90\n04/15/2026 00:00;95\n04/15/2026 01:00;99';
   const doubt = 'line 2: "01.04.2026 00:00" seems to put the day first';
 
   expect(readPriceFile(fileWith(text)).notes).toContainEqual(expect.stringContaining(doubt));
-  expect(warn).toHaveBeenCalledWith(expect.stringContaining(`price file, ${doubt}`));
+  expect(process.emitWarning).toHaveBeenCalledWith(expect.stringContaining(`price file, ${doubt}`));
 });
 
 describe('units and currencies', () => {

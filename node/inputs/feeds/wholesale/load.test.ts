@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { HOUR_MS, QUARTER_MS } from '../../../platform/util/time.ts';
 import { workbook } from '../../tables/testing/workbook.ts';
@@ -11,6 +11,12 @@ import { priceSeries } from './series.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'wattmesh-wholesale-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+// Many of these files state no unit, which is a warning.
+beforeEach(() => {
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  return () => warn.mockRestore();
+});
 
 let files = 0;
 function fileWith(content: string | Buffer): string {
