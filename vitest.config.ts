@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -5,12 +6,23 @@ import { configDefaults, defineConfig, type Plugin } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { createCpuReporter } from './scripts/testing/cpu-reporter.ts';
 import { assignFiles } from './scripts/testing/groups.ts';
+import { createProgressReporter } from './scripts/testing/progress-reporter.ts';
 import { createRunningReporter } from './scripts/testing/running-reporter.ts';
 import { createSkipReporter } from './scripts/testing/skip-reporter.ts';
 
 const fromRoot = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 const withSuffix = (suffix: string) => [`{node,testnet,scripts}/**/*${suffix}.test.ts`];
 const without = (suffix: string) => [...configDefaults.exclude, ...withSuffix(suffix)];
+
+/** `npm test` names only the files that fail. */
+const IS_QUIET = process.env.npm_lifecycle_event === 'test';
+
+/** Vitest ignores these options if there is a custom sequencer. */
+const IS_SHUFFLED = process.argv.some((word) => /^--sequence\.shuffle(\.files)?(=true)?$/.test(word));
+
+/** A worker, with its modules, is reused only while the project stays the same. */
+const compareProjects = (a: TestSpecification, b: TestSpecification) =>
+  a.project.name.localeCompare(b.project.name);
 
 /** Starts files in the order of their groups. Of the fast files, the longest goes first. */
 class InOrder extends BaseSequencer {
@@ -19,10 +31,19 @@ class InOrder extends BaseSequencer {
     const places = new Map(order.map((file, place) => [fromRoot(file), place]));
     const findPlace = ({ moduleId }: TestSpecification) => places.get(moduleId) ?? order.length;
 
-    // A worker is reused only while the project stays the same.
-    return (await super.sort(files)).sort(
-      (a, b) => a.project.name.localeCompare(b.project.name) || findPlace(a) - findPlace(b),
-    );
+    return (await super.sort(files)).sort((a, b) => compareProjects(a, b) || findPlace(a) - findPlace(b));
+  }
+}
+
+/** Starts each project's files in an order that depends only on the seed. */
+class Shuffled extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const { root, sequence } = this.ctx.config;
+    const draw = ({ moduleId }: TestSpecification) =>
+      hash('sha256', `${sequence.seed} ${posix.relative(root, moduleId)}`);
+
+    this.ctx.logger.log(`Files are shuffled with --sequence.seed=${sequence.seed}`);
+    return files.toSorted((a, b) => compareProjects(a, b) || draw(a).localeCompare(draw(b)));
   }
 }
 
@@ -48,7 +69,7 @@ const SHORT_RUN_FLAGS = ['--initial-old-space-size=512', '--no-flush-bytecode', 
 
 /** The projects of `npm test`. The console writes straight to the standard streams, where stray output is noticed. */
 const FAST = {
-  setupFiles: ['scripts/testing/no-output.ts'],
+  setupFiles: ['scripts/testing/no-output.ts', 'scripts/testing/own-folders.ts'],
   disableConsoleIntercept: true,
 };
 
@@ -104,6 +125,7 @@ const summaries: Plugin = {
     } = process.env;
     vitest.config.reporters.push(createSkipReporter(vitest, ciSkipList));
     if (wantsCpu || ciSkipList) vitest.config.reporters.push(createCpuReporter(vitest));
+    if (IS_QUIET && process.stdout.isTTY) vitest.config.reporters.push(createProgressReporter());
     if (runningList) vitest.config.reporters.push(createRunningReporter(runningList));
   },
 };
@@ -118,7 +140,8 @@ export default defineConfig({
     // As in the bundles. yargs lays out help for every command that it runs, which took up to half of a command's test.
     alias: { 'string-width': fromRoot('node/cli/help-width.ts') },
     server: { deps: { inline: [/node_modules\/(yargs\/(index|lib)|cliui\/index|wrap-ansi\/)/] } },
-    sequence: { sequencer: InOrder },
+    ...(IS_QUIET && { reporters: ['minimal', ...(process.env.GITHUB_ACTIONS ? ['github-actions'] : [])] }),
+    sequence: { sequencer: IS_SHUFFLED ? Shuffled : InOrder },
     projects: PROJECTS.map((test) => ({ extends: true, test })),
     coverage: { include: ['node/**/*.ts'], exclude: ['**/testing/**'], reporter: ['text-summary', 'html'] },
     setupFiles: ['scripts/testing/setup.ts', 'scripts/testing/cpu-time.ts'],
