@@ -24,6 +24,7 @@ import type { PeerRequest } from '../peer-requests.ts';
 import { stateAfter } from '../rebuild-state.ts';
 
 export type Opened = Omit<OpenChain, 'document'>;
+type Peer = Pick<OpenChain, 'core' | 'store'>;
 
 await installHasher();
 const made = createTestChain({
@@ -95,7 +96,7 @@ export function makeLongChain(length: number, authorAt: (height: number) => numb
 }
 
 /** A full node as a peer. */
-export function serving({ core, store }: Opened): PeerRequest {
+export function serving({ core, store }: Peer): PeerRequest {
   const light = createLightServer({ core, store, log: SILENT, submit: async () => ({ violation: null }) });
   return async (protocol, bytes) => {
     if (protocol === 'follow') return light.answer({ protocol, from: 'light', bytes });
@@ -114,7 +115,7 @@ export function serving({ core, store }: Opened): PeerRequest {
  * Syncs until the tip has this height, the node sends no more requests, or it requests a restart. Returns the peak
  * number of side-branch headers.
  */
-export async function syncTo({ core, store }: Opened, height: number, ask: PeerRequest): Promise<number> {
+export async function syncTo({ core, store }: Peer, height: number, ask: PeerRequest): Promise<number> {
   const now = { wallMs: Number.MAX_SAFE_INTEGER, monoMs: 0 };
   const events: CoreEvent[] = [{ type: 'peerUp', peer: 'peer' }];
   let peak = 0;
