@@ -161,7 +161,19 @@ it.each([
 });
 
 it.each([
-  ['', { folder: '.', steps: null, timeoutMs: 60_000 }, { fromStep: 0, complete: true }, /^$/],
+  [
+    '',
+    { folder: '.', steps: null, timeoutMs: 60_000 },
+    { fromStep: 0, complete: true },
+    /^note: the files end with step 5, the last that a final block has settled\n$/,
+  ],
+  [
+    '--out empty',
+    { folder: 'empty', steps: null, timeoutMs: 60_000 },
+    { fromStep: 0, toStep: null, complete: true },
+    /^note: the files have no rows, because no final block has settled a step yet\n$/,
+  ],
+  ['--steps 6', { folder: '.', steps: 6, timeoutMs: 60_000 }, { fromStep: 0, complete: true }, /^$/],
   [
     '--out a --steps 0 --timeout 61',
     { folder: 'a', steps: 0, timeoutMs: 61_000 },

@@ -11,6 +11,15 @@ import { printNote, printResult, printWarning } from '../../output.ts';
 /** A page of blocks takes longer than other requests, so `--timeout` can only raise this. */
 const MIN_TIMEOUT_MS = 60_000;
 
+/** While finality has stalled, the files end long before the step that other commands show. */
+function noteLastStep(step: number | null): void {
+  printNote(
+    step === null
+      ? 'note: the files have no rows, because no final block has settled a step yet'
+      : `note: the files end with step ${step}, the last that a final block has settled`,
+  );
+}
+
 function csvCommand(y: Argv): Argv {
   return y.command(
     'csv',
@@ -33,7 +42,8 @@ function csvCommand(y: Argv): Argv {
 
       if (result.fromStep > 0)
         printNote(`note: this node does not store older blocks; the files begin at step ${result.fromStep}`);
-      if (args.steps !== undefined) noteCoveredSteps({ toStep: args.steps - 1 }, result);
+      if (args.steps === undefined) noteLastStep(result.toStep);
+      else noteCoveredSteps({ toStep: args.steps - 1 }, result);
       if (!result.complete) printWarning('this node lacks the receipts of some blocks; rows are missing');
       printResult(args.json, result, () => result.files);
     },
