@@ -79,6 +79,19 @@ it("says that finality has stopped, in the banner and in the node's health", () 
   );
 });
 
+it('expects no more final blocks once the node warns of the stall', () => {
+  const finalityStall = { isCertain: true, message: 'finality has stopped', remedy: 'start n01' };
+  const draw = (code) =>
+    renderFrame('live', {
+      lab_getNodes: { nodes: [], faults: ['n01 is down'], activeFaults: [], verbs: [], finalityStall },
+      node_health: { sync: IN_SYNC, warnings: [{ code, message: 'something is wrong', remedy: 'wait' }] },
+    });
+
+  expect(draw('PRICE_STALE')).toContain('start n01. Blocks from before the fault can still become final.');
+  expect(draw('FINALITY_STALLED')).toContain('Finality has stopped; start n01.');
+  expect(draw('FINALITY_STALLED')).not.toContain('can still become final');
+});
+
 it('draws the strip of blocks on the pages that do not draw the chain', () => {
   expect(renderFrame('live')).toContain('Latest blocks');
   for (const page of ['ledger', 'network']) expect(renderFrame(page)).not.toContain('Latest blocks');

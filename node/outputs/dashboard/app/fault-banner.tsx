@@ -8,6 +8,7 @@ import { type Act, runAction, useIsStoppingSelf } from '../rpc/actions.ts';
 import { call } from '../rpc/client.ts';
 import { type Testnet, useTestnet } from '../rpc/testnet.ts';
 import { ActionButton } from './action.tsx';
+import { useHealth } from './warnings.tsx';
 
 const text = messages.app.faults;
 
@@ -60,24 +61,34 @@ function useVisited(): [readonly Remedy[], (remedy: Remedy) => void] {
   return [visited, (remedy) => setVisited([remedy, ...visited.filter(({ verb }) => verb !== remedy.verb)])];
 }
 
-function listSentences({ faults, finalityStall: stall }: Testnet, hasButtons: boolean): string[] {
+/** Whether the node warns of a stall. By then, the votes from before the fault are used up. */
+function useHasStalled(): boolean {
+  const { data } = useHealth();
+  return data?.warnings?.some(({ code }) => code === 'FINALITY_STALLED') ?? false;
+}
+
+function listSentences(testnet: Testnet, hasButtons: boolean, hasStalled: boolean): string[] {
+  const { faults, finalityStall: stall } = testnet;
   if (stall === undefined) return faults;
 
   const buttonsSuffice = hasButtons && !stall.outlastsFaults;
   const notice = buttonsSuffice ? stall.message : `${stall.message}; ${stall.remedy}`;
-  return stall.isCertain ? [...faults, notice, text.stillFinal] : [...faults, notice];
+  return stall.isCertain && !hasStalled ? [...faults, notice, text.stillFinal] : [...faults, notice];
 }
 
 /** With `keepsPlace`, it also shows without faults and has room for several, so that nothing below it moves. */
 export function FaultBanner({ keepsPlace = false }: { keepsPlace?: boolean }) {
   const testnet = useTestnet().data;
   const isStoppingSelf = useIsStoppingSelf();
+  const hasStalled = useHasStalled();
   const [visited, visit] = useVisited();
   if (testnet === undefined) return null;
 
   const remedies = listRemedies(testnet);
   const shown = VERBS.flatMap((verb) => [...remedies, ...visited].find((each) => each.verb === verb) ?? []);
-  const faults = isStoppingSelf ? [text.unknown(testnet.self)] : listSentences(testnet, remedies.length > 0);
+  const faults = isStoppingSelf
+    ? [text.unknown(testnet.self)]
+    : listSentences(testnet, remedies.length > 0, hasStalled);
   if (faults.length === 0 && !keepsPlace && visited.length === 0) return null;
 
   return (

@@ -20,8 +20,10 @@ function useRemedyFormat(): (remedy: string) => string {
   return (remedy) => toSentence(addressCommands(remedy, (addressee) => (addressee === 'node' ? option : '')));
 }
 
+export const useHealth = () => useRpc('node_health', {}, { fresh: { everyMs: POLL_MS } });
+
 export function NodeWarnings() {
-  const { data } = useRpc('node_health', {}, { fresh: { everyMs: POLL_MS } });
+  const { data } = useHealth();
   const isTestnet = useTestnet().data !== undefined;
   const formatRemedy = useRemedyFormat();
 
