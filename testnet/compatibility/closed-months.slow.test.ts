@@ -49,6 +49,7 @@ it.each([
   ['0.9.0', 5, ['', '']],
   ['0.10.0', 5, SHOP],
   ['0.11.0', 6, MILL],
+  ['0.12.0', 7, ['', '']],
 ])('keeps a month from files of %s, and revises it as calculation %i', async (release, number, setting) => {
   const { at, read, edit, closed, revised } = restore(`${release}-from-files.zip`);
   const month = ['--month=2026-06', '--estimate=similar-days', '--community', at('community.json5')];
@@ -91,7 +92,14 @@ it('closes the next month as 0.11.0 did, and asks only for the unit that it gues
   expect(july.bills).toMatchObject(next);
 });
 
-it.each(['0.9.0', '0.10.0', '0.11.0'])(
+it('closes the next month as 0.12.0 did, with the answers that it saved', async () => {
+  const { at, next } = restore('0.12.0-from-files.zip');
+  const july = await runBilling('close', '--month=2026-07', '--community', at('community.json5'));
+
+  expect(july.bills).toMatchObject(next);
+});
+
+it.each(['0.9.0', '0.10.0', '0.11.0', '0.12.0'])(
   'keeps a month on a chain of %s, and revises it only with --recalculate',
   async (release) => {
     const { dir, at, read, months, closed, revision, revised } = restore(`${release}-on-chain.zip`);
@@ -123,17 +131,20 @@ it.each(['0.9.0', '0.10.0', '0.11.0'])(
   },
 );
 
-it('lets both regulators of 0.11.0 book the next month without a new option', async () => {
-  const { dir, at, read } = restore('0.11.0-on-chain.zip');
-  const [first, second] = await restoreChain(dir, read);
-  const rows = Array.from({ length: 24 }, (_, hour) => `2028-02-01 ${hour}:00,${hour === 18 ? 4 : 0}`);
-  writeFileSync(at('february.csv'), ['start,import kWh', ...rows].join('\n'));
+it.each(['0.11.0', '0.12.0'])(
+  'lets both regulators of %s book the next month without a new option',
+  async (release) => {
+    const { dir, at, read } = restore(`${release}-on-chain.zip`);
+    const [first, second] = await restoreChain(dir, read);
+    const rows = Array.from({ length: 24 }, (_, hour) => `2028-02-01 ${hour}:00,${hour === 18 ? 4 : 0}`);
+    writeFileSync(at('february.csv'), ['start,import kWh', ...rows].join('\n'));
 
-  const file = [at('february.csv'), '--member=p-0001'];
-  await runBilling('reconcile', ...file, '--book', '--out', at('february.tx'), ...first.options);
-  await runBilling('cosign', at('february.tx'), ...file, ...second.options);
+    const file = [at('february.csv'), '--member=p-0001'];
+    await runBilling('reconcile', ...file, '--book', '--out', at('february.tx'), ...first.options);
+    await runBilling('cosign', at('february.tx'), ...file, ...second.options);
 
-  // One more kWh from the grid.
-  const { members } = await runBilling('reconcile', '--month=2028-02', ...second.options);
-  expect(members).toMatchObject([{ member: 'p-0001', bookedNanoEur: '-300000000' }]);
-});
+    // One more kWh from the grid.
+    const { members } = await runBilling('reconcile', '--month=2028-02', ...second.options);
+    expect(members).toMatchObject([{ member: 'p-0001', bookedNanoEur: '-300000000' }]);
+  },
+);

@@ -44,6 +44,17 @@ const RELEASES = [
     },
     order: '8adf40d75f042d35c5e8b5977edca2798131dd530cc1b4f29b92196e195c0429',
   },
+  {
+    release: '0.12.0',
+    stopped: { realMs: 1_799_496_126_035, chainMs: 1_798_891_316_934 },
+    tip: {
+      height: 41,
+      hash: '00008849c50f85612314374483dd870a8dc2fb6da060ca22ba4b74cbbcc58154',
+      stateRoot: 'ddde67c86500bfd0b2860fcc4f49c8951d6525218b8a41c21e0cfd066ca866b6',
+      finalHeight: 28,
+    },
+    order: '59d71280da93ec6ac941eab274ffbb95beb0ff58f10f832935fbab68a3713eb1',
+  },
 ];
 
 beforeAll(build);
