@@ -76,9 +76,10 @@ async function createGossiper(): Promise<Network> {
 
 /** The reasons for a peer's penalties and ban, from the node's log. */
 function blameOf({ peerId }: Network): { penalties: string[]; ban: string | null } {
+  // The node may be writing the last line.
   const lines = readFileSync(dataFolder(root('victim')).log, 'utf8')
-    .trimEnd()
-    .split('\n');
+    .split('\n')
+    .slice(0, -1);
   const entries = lines
     .map((line) => JSON.parse(line) as { msg: string; peerId?: string; reason: string })
     .filter((entry) => entry.peerId === peerId);

@@ -43,7 +43,9 @@ const LATE = lateStart(join(dir, '..'), { n10: 2000, meters: 1000 });
 
 /** Times of a node's log lines that contain a text. */
 function loggedMs(name: string, text: string): number[] {
-  const lines = readFileSync(join(dir, 'nodes', name, 'node.log'), 'utf8').split('\n');
+  const lines = readFileSync(join(dir, 'nodes', name, 'node.log'), 'utf8')
+    .split('\n')
+    .slice(0, -1);
   return lines.filter((line) => line.includes(text)).map((line) => JSON.parse(line).time);
 }
 

@@ -31,9 +31,9 @@ async function create(timeMs: number): Promise<Opened> {
 
 /** When a node logged a message. */
 function timesOf(name: string, message: string): number[] {
-  const lines = readFileSync(join(nodeFolder(opened.testnet.dir, name), 'node.log'), 'utf8').trim();
-  return lines
+  return readFileSync(join(nodeFolder(opened.testnet.dir, name), 'node.log'), 'utf8')
     .split('\n')
+    .slice(0, -1)
     .map((line) => JSON.parse(line))
     .flatMap(({ msg, time }) => (msg === message ? [time] : []));
 }
