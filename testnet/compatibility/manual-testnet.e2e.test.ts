@@ -46,7 +46,7 @@ const RELEASES = [
   },
   {
     release: '0.12.0',
-    stopped: { realMs: 1_799_496_126_035, chainMs: 1_798_891_316_934 },
+    stopped: { realMs: 1_799_496_126_035, chainMs: 1_798_891_316_935 },
     tip: {
       height: 41,
       hash: '00008849c50f85612314374483dd870a8dc2fb6da060ca22ba4b74cbbcc58154',
