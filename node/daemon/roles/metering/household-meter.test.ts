@@ -28,7 +28,8 @@ it("charges a simulated home's car as its agent decides, and reports the result"
     file: { load: () => null, save() {}, noteDelivery: (delivery: object) => noted.push(delivery) },
   } as never);
   const { firstStepDelayMs, stepMs } = genesis.params;
-  meter.onTip({ clockMs: () => genesis.timeMs + firstStepDelayMs + 2 * stepMs } as never);
+  const timestampMs = genesis.timeMs + firstStepDelayMs + 2 * stepMs;
+  meter.onTip({ clockMs: () => timestampMs, chain: { tip: () => ({ timestampMs }) } });
   expect(noted).toMatchObject([
     { loadWh: 100, flexibleWh: 0, pvWh: 600, curtailedWh: 300 },
     { loadWh: 1600, flexibleWh: 1500, pvWh: 900, curtailedWh: 0 },
@@ -95,6 +96,34 @@ it('reads a step ahead of its window once it has ended and cleared, and only onc
   expect(read(endMs - 9, endMs, 0)).toEqual([]);
   expect(read(endMs - 9, endMs, 1)).toEqual([[0, 100]]);
   expect(read(endMs, endMs + 9, 1)).toEqual([]);
+});
+
+it.each([
+  { windowSteps: 1, expected: [[1, 200]] },
+  {
+    windowSteps: 2,
+    expected: [
+      [0, 100],
+      [1, 200],
+    ],
+  },
+])('reads two steps that end at once, in windows of $windowSteps steps', ({ windowSteps, expected }) => {
+  const params = { ...genesis.params, readingWindowMs: windowSteps * genesis.params.stepMs };
+  const series = { startMs: calendarMs(genesis, 0), stepMs: 3_600_000, loadWh: [100], pvWh: [0] };
+  const meter = createMeter({
+    config: { feeds: { seed: '1' }, household: { seed: '1' } },
+    genesis: { ...genesis, params },
+    account: 0,
+    firstStep: 0,
+    member: { ...genesis.members[0], batteryWh: 0 },
+    model: { series },
+    agent: { guide: () => null, flexibleWh: () => [], step() {} },
+    file: { load: () => null, save() {} },
+  });
+
+  const timestampMs = readingWindow(genesis, 1).fromMs;
+  const bodies = meter.onTip({ clockMs: () => timestampMs, chain: { tip: () => ({ timestampMs }) } });
+  expect(bodies.map((body) => [body.step, payloadOf(body, 'reading').importRegisterWh])).toEqual(expected);
 });
 
 it('lets the agent price a step by the tariff that is scheduled for it', () => {

@@ -224,8 +224,12 @@ export function createMeter(given: MeterOptions): Meter {
         unsaved = trySave(file, state) ? null : state;
         reportDelivery(given, step, delivery);
 
+        // A window that is longer than a step can outlast a jump of the clock.
+        const isDue =
+          readUntil === delivered || core.chain.tip().timestampMs < readingWindow(genesis, step).untilMs;
+
         // A reading waits until it is saved, or the registers could fall after a restart.
-        if (readUntil === delivered && unsaved === null) bodies.push(reading(step, delivery));
+        if (isDue && unsaved === null) bodies.push(reading(step, delivery));
       }
       return bodies;
     },
