@@ -134,7 +134,7 @@ it('declares the same RPC types as the server', async () => {
     noEmit: true,
     allowImportingTsExtensions: true,
     skipLibCheck: true,
-    lib: ['es2024'],
+    lib: ['es2026', 'esnext.disposable', 'esnext.temporal'],
     types: ['node'],
   };
   expect(await compile({ 'same.ts': same }, options)).toBe('');

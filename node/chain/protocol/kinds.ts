@@ -17,7 +17,7 @@ export interface KindTraits {
 
 const DECREE = { signer: 'regulator', window: 'decree', quota: 'decrees' } as const;
 
-export const KINDS: Readonly<Record<TransactionKind, KindTraits>> = {
+export const KINDS = {
   register: { signer: 'applicant', window: 'order', quota: 'one', needs: null },
   admit: { ...DECREE, needs: null },
   suspend: { ...DECREE, needs: null },
@@ -41,12 +41,18 @@ export const KINDS: Readonly<Record<TransactionKind, KindTraits>> = {
   declare: { signer: 'member', window: 'order', quota: 'one', needs: 'hasMembership' },
   meter: { signer: 'member', window: 'order', quota: 'one', needs: 'hasMembership' },
   announce: { ...DECREE, needs: 'announcesIncentives' },
-};
+} as const satisfies Record<TransactionKind, KindTraits>;
 
 /** Whether the regulator signs transactions of this kind. */
 export const isDecree = (kind: TransactionKind): boolean => KINDS[kind].signer === 'regulator';
 
+const MEMBER_SIGNERS = ['member', 'meter', 'parties'] as const;
+
+type MemberKind = {
+  [K in TransactionKind]: (typeof KINDS)[K]['signer'] extends (typeof MEMBER_SIGNERS)[number] ? K : never;
+}[TransactionKind];
+
 /** The kinds that a member or its meter signs. */
-export const MEMBER_KINDS: readonly TransactionKind[] = (Object.keys(KINDS) as TransactionKind[]).filter(
-  (kind) => ['member', 'meter', 'parties'].includes(KINDS[kind].signer),
+export const MEMBER_KINDS: readonly MemberKind[] = (Object.keys(KINDS) as TransactionKind[]).filter(
+  (kind): kind is MemberKind => MEMBER_SIGNERS.some((signer) => signer === KINDS[kind].signer),
 );
