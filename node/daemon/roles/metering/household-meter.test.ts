@@ -8,17 +8,26 @@ import { createMeter } from './household-meter.ts';
 
 const { genesis } = createTestChain().rules;
 
-it("charges a simulated home's car as its agent decides, and reports the result", () => {
-  const fromMinute = 60 * localClock(genesis.policy)(calendarMs(genesis, 0)).hour;
-  const car = { kind: 'car', fromMinute, untilMinute: fromMinute, dailyWh: 2000, powerW: 3000 };
-  const series = { startMs: calendarMs(genesis, 0), stepMs: 3_600_000, loadWh: [100], pvWh: [900] };
-  const [learnt, noted]: object[][] = [[], []];
-  const meter = createMeter({
+/** A home without a battery. By default, it uses 100 Wh in each step. */
+const createHomeMeter = (options) =>
+  createMeter({
     config: { feeds: { seed: '1' }, household: { seed: '1' } },
     genesis,
     account: 0,
     firstStep: 0,
     member: { ...genesis.members[0], batteryWh: 0 },
+    model: { series: { startMs: calendarMs(genesis, 0), stepMs: 3_600_000, loadWh: [100], pvWh: [0] } },
+    agent: { guide: () => null, flexibleWh: () => [], step() {} },
+    file: { load: () => null, save() {} },
+    ...options,
+  });
+
+it("charges a simulated home's car as its agent decides, and reports the result", () => {
+  const fromMinute = 60 * localClock(genesis.policy)(calendarMs(genesis, 0)).hour;
+  const car = { kind: 'car', fromMinute, untilMinute: fromMinute, dailyWh: 2000, powerW: 3000 };
+  const series = { startMs: calendarMs(genesis, 0), stepMs: 3_600_000, loadWh: [100], pvWh: [900] };
+  const [learnt, noted]: object[][] = [[], []];
+  const meter = createHomeMeter({
     model: { flexible: [car], series, exportLimitW: 500 },
     agent: {
       guide: () => null,
@@ -26,7 +35,7 @@ it("charges a simulated home's car as its agent decides, and reports the result"
       step: ({ delivered }: { delivered: object }) => learnt.push(delivered),
     },
     file: { load: () => null, save() {}, noteDelivery: (delivery: object) => noted.push(delivery) },
-  } as never);
+  });
   const { firstStepDelayMs, stepMs } = genesis.params;
   const timestampMs = genesis.timeMs + firstStepDelayMs + 2 * stepMs;
   meter.onTip({ clockMs: () => timestampMs, chain: { tip: () => ({ timestampMs }) } });
@@ -41,21 +50,13 @@ it("charges a simulated home's car as its agent decides, and reports the result"
 });
 
 it('holds a reading back while the disk is full, and sends it once it is saved', () => {
-  const series = { startMs: calendarMs(genesis, 0), stepMs: 3_600_000, loadWh: [100], pvWh: [0] };
   const [saved, noted] = [[], []];
   let isFull = true;
   const save = ({ step }) => {
     if (isFull) throw Object.assign(new Error('full'), { code: 'ENOSPC' });
     saved.push(step);
   };
-  const meter = createMeter({
-    config: { feeds: { seed: '1' }, household: { seed: '1' } },
-    genesis,
-    account: 0,
-    firstStep: 0,
-    member: { ...genesis.members[0], batteryWh: 0 },
-    model: { series },
-    agent: { guide: () => null, flexibleWh: () => [], step() {} },
+  const meter = createHomeMeter({
     file: { load: () => null, save, noteUnsaved: ({ code }) => noted.push(code) },
   });
   const readAfter = (step) =>
@@ -71,18 +72,7 @@ it('holds a reading back while the disk is full, and sends it once it is saved',
 });
 
 it('reads a step ahead of its window once it has ended and cleared, and only once', () => {
-  const series = { startMs: calendarMs(genesis, 0), stepMs: 3_600_000, loadWh: [100], pvWh: [0] };
-  const meter = createMeter({
-    config: { feeds: { seed: '1' }, household: { seed: '1' } },
-    genesis,
-    account: 0,
-    firstStep: 0,
-    member: { ...genesis.members[0], batteryWh: 0 },
-    model: { series },
-    agent: { guide: () => null, flexibleWh: () => [], step() {} },
-    file: { load: () => null, save() {} },
-    readsAhead: () => true,
-  });
+  const meter = createHomeMeter({ readsAhead: () => true });
   const endMs = readingWindow(genesis, 0).fromMs;
   const read = (clockMs, timestampMs, nextToClear) => {
     const state = { market: () => ({ nextToClear }) };
@@ -109,17 +99,7 @@ it.each([
   },
 ])('reads two steps that end at once, in windows of $windowSteps steps', ({ windowSteps, expected }) => {
   const params = { ...genesis.params, readingWindowMs: windowSteps * genesis.params.stepMs };
-  const series = { startMs: calendarMs(genesis, 0), stepMs: 3_600_000, loadWh: [100], pvWh: [0] };
-  const meter = createMeter({
-    config: { feeds: { seed: '1' }, household: { seed: '1' } },
-    genesis: { ...genesis, params },
-    account: 0,
-    firstStep: 0,
-    member: { ...genesis.members[0], batteryWh: 0 },
-    model: { series },
-    agent: { guide: () => null, flexibleWh: () => [], step() {} },
-    file: { load: () => null, save() {} },
-  });
+  const meter = createHomeMeter({ genesis: { ...genesis, params } });
 
   const timestampMs = readingWindow(genesis, 1).fromMs;
   const bodies = meter.onTip({ clockMs: () => timestampMs, chain: { tip: () => ({ timestampMs }) } });
