@@ -20,6 +20,12 @@ it.each([
     { step: 3, orders: 9, contracts: 2, tradedWh: 750 },
     /step 3: 9 orders, 2 negotiated trades, 0\.750 /,
   ],
+  ['clearing', { step: 3, orders: 1, contracts: 1, tradedWh: 0 }, /step 3: 1 order, 1 negotiated trade, /],
+  [
+    'action',
+    { kind: 1, member: 2, posting: { amountNanoEur: 2_500_000_000n, bookedStep: 7 } },
+    /of 2\.5000 CHF: p-0002, booked in step 7/,
+  ],
 ])('states the figures of a proven %s', (subject, value, text) => {
   expect(factText({ subject, value, root: new Uint8Array(1), height: 42, index: 4 }, 'CHF')).toMatch(text);
 });

@@ -8,7 +8,8 @@ import type { ProvenFact, ProvenFile } from '../../../chain/protocol/proof-check
 import { type Sharing, SUBSTITUTED, TRADE_KINDS } from '../../../chain/protocol/receipts.ts';
 import type { CheckedCertificate } from '../../../outputs/proofs/certificate-file.ts';
 import { finalityLines } from '../../../outputs/proofs/finality-notes.ts';
-import { kwhText, moneyText, priceText, timeText, withCurrency } from '../../../outputs/reports/format.ts';
+import { kwhText, priceText, timeText, withCurrency } from '../../../outputs/reports/format.ts';
+import { countText } from '../../../platform/util/text.ts';
 
 /** A Merkle branch as returned by `chain_getProof`, in hex. */
 export interface Branch {
@@ -74,7 +75,7 @@ export function factText(fact: ProvenFact, currency: string): string {
     case 'action': {
       const { kind, member, fromStep, untilStep, posting } = fact.value;
       if (posting !== undefined) {
-        return `${ACTION_KINDS[kind]} of ${moneyText(String(posting.amountNanoEur))}: ${nameOf(member)}, booked in step ${posting.bookedStep}`;
+        return `${ACTION_KINDS[kind]} of ${withCurrency(posting.amountNanoEur, currency)}: ${nameOf(member)}, booked in step ${posting.bookedStep}`;
       }
       const until = untilStep === 0 ? '' : ` until ${untilStep}`;
       return `action ${ACTION_KINDS[kind] ?? kind}: ${nameOf(member)}, from step ${fromStep}${until}`;
@@ -94,18 +95,18 @@ export function factText(fact: ProvenFact, currency: string): string {
     }
     case 'policy': {
       const { objective, networkFeeBps, aggregatorFeeBps, tariff } = fact.value;
-      return `policy after block ${fact.height}: objective ${objective}, network fee ${networkFeeBps} bps, margin ${aggregatorFeeBps} bps, ${tariff.bands.length} bands`;
+      return `policy after block ${fact.height}: objective ${objective}, network fee ${networkFeeBps} bps, margin ${aggregatorFeeBps} bps, ${countText(tariff.bands.length, 'band')}`;
     }
     case 'trades':
-      return `all ${fact.value.length} trades of block ${fact.height}`;
+      return `complete list of ${countText(fact.value.length, 'trade')} in block ${fact.height}`;
     case 'clearing': {
       const { step, orders, contracts, tradedWh } = fact.value;
-      return `clearing of step ${step}: ${orders} orders, ${contracts} negotiated trades, ${kwhText(tradedWh)} kWh traded`;
+      return `clearing of step ${step}: ${countText(orders, 'order')}, ${countText(contracts, 'negotiated trade')}, ${kwhText(tradedWh)} kWh traded`;
     }
     case 'members':
       return `all ${fact.value.length} members after block ${fact.height}`;
     case 'step-book':
-      return `book of step ${fact.value.step} after block ${fact.height}: ${fact.value.orders.length} orders`;
+      return `book of step ${fact.value.step} after block ${fact.height}: ${countText(fact.value.orders.length, 'order')}`;
     case 'market':
       return `market after block ${fact.height}: step ${fact.value.nextToClear} is cleared next`;
   }
@@ -154,7 +155,7 @@ export function certificateLines({ proven, certificate }: CheckedCertificate, cu
   );
   const outcome = prices.length === 0 ? 'nothing traded' : `${kwhText(tradedWh)} kWh at ${prices.join(', ')}`;
   return [
-    `auction of step ${step}: ${outcome}; verified against ${orders.length} orders`,
+    `auction of step ${step}: ${outcome}; verified against ${countText(orders.length, 'order')}`,
     ...provenLines(proven, currency),
   ];
 }
