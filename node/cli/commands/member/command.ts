@@ -2,12 +2,12 @@
 
 import type { Argv } from 'yargs';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
-import { moneyText } from '../../../outputs/reports/format.ts';
+import { withCurrency } from '../../../outputs/reports/format.ts';
 import { fieldLines } from '../../../outputs/reports/terminal/table.ts';
 import { printPending } from '../../advance-hint.ts';
 import { findApplicant, registerApplicant } from '../../applicant.ts';
 import { declareGroup } from '../../command-tree.ts';
-import { connectToNode } from '../../connect.ts';
+import { connectToNode, nodeLocale } from '../../connect.ts';
 import {
   dataDirOption,
   JSON_OPTION,
@@ -78,16 +78,18 @@ const MEANING = {
   admitted: 'this node was admitted',
 } as const;
 
-function explainStatus({ status, memberStatus, keyWarning }: Omit<Result<'member_status'>, 'asOf'>): string {
+type Status = Omit<Result<'member_status'>, 'asOf'>;
+
+function explainStatus({ status, memberStatus, keyWarning }: Status): string {
   if (memberStatus === 'left') return 'the membership has since ended';
   return status === 'unknown' && keyWarning !== undefined ? "this node's key was replaced" : MEANING[status];
 }
 
-function termFields({ terms, meter, leaveStep }: Omit<Result<'member_status'>, 'asOf'>): [string, string][] {
+function termFields({ terms, meter, leaveStep }: Status, currency: string): [string, string][] {
   if (terms === undefined) return [];
   const fields: [string, string][] = [
     ['home', `connection ${terms.connectionW} W, PV ${terms.pvWp} Wp, battery ${terms.batteryWh} Wh`],
-    ['credit limit', moneyText(terms.creditLimitNanoEur)],
+    ['credit limit', withCurrency(terms.creditLimitNanoEur, currency)],
   ];
   if (meter?.closing) fields.push(['old meter closed', registersText(meter.closing)]);
   if (meter) {
@@ -96,6 +98,16 @@ function termFields({ terms, meter, leaveStep }: Omit<Result<'member_status'>, '
   }
   if (typeof leaveStep === 'number') fields.push(['leaves', `not billed from step ${leaveStep}`]);
   return fields;
+}
+
+/** An applicant has no node to ask, and no terms yet. */
+async function readStatus(args: NodeOptions): Promise<{ status: Status; terms: [string, string][] }> {
+  const applicant = await findApplicant(args);
+  if (applicant !== null) return { status: await applicant.status(), terms: [] };
+
+  const { client } = await connectToNode(args);
+  const [status, { currency }] = await Promise.all([client.call('member_status'), nodeLocale(client)]);
+  return { status, terms: termFields(status, currency) };
 }
 
 function statusCommand(y: Argv): Argv {
@@ -107,9 +119,7 @@ function statusCommand(y: Argv): Argv {
         .example('$0 member status', 'Prints unknown, submitted, registered or admitted')
         .example('$0 member status --json', 'Print JSON'),
     async (args) => {
-      const applicant = await findApplicant(args);
-      const status: Omit<Result<'member_status'>, 'asOf'> = await (applicant?.status() ??
-        (await connectToNode(args)).client.call('member_status'));
+      const { status, terms } = await readStatus(args);
       const until = status.memberStatus === 'suspended' ? ` until step ${status.suspendedUntilStep}` : '';
       printResult(args.json, status, () => [
         ...fieldLines([
@@ -120,7 +130,7 @@ function statusCommand(y: Argv): Argv {
               ? null
               : `${status.member} (${status.memberStatus ?? 'not started'}${until})`,
           ],
-          ...termFields(status),
+          ...terms,
           ['key', status.key],
           ['registration', status.registration],
           ['next step', status.nextStep],

@@ -24,7 +24,7 @@ it('prints the terms and the meter of a membership', async () => {
   expect((await ask('member status', { member_status: status })).lines.slice(1)).toEqual([
     'member p-0003 (suspended until step 40)',
     'home connection 6000 W, PV 3000 Wp, battery 500 Wh',
-    'credit limit 2.5000',
+    'credit limit 2.5000 CHF',
     'old meter closed import 0.001 kWh, export 0.002 kWh',
     'meter opened import 0.003 kWh, export 0.004 kWh',
     'leaves not billed from step 96',
