@@ -34,3 +34,10 @@ it.each([
   expect(err).toContain('error: the node says no');
   expect(err).not.toContain('note:');
 });
+
+it('says that no balance changed, if it was asked for the changes', async () => {
+  const answers = { chain_getBlock: { balanceChanges: [] } };
+
+  expect((await ask('chain block 42 --balances', answers)).out).toContain('This block changes no balance.');
+  expect((await ask('chain block 42', answers)).out).not.toContain('changes no balance');
+});

@@ -137,6 +137,8 @@ export function blockCommand(y: Argv): Argv {
         : await withId(client, { kind: 'block', text: args.id }, read);
 
       const lines = await describeBlock(client, block);
+      if (args.balances && block.balanceChanges?.length === 0)
+        lines.push('', 'This block changes no balance.');
       printResult(args.json, block, () => lines);
     },
   );
