@@ -2,9 +2,8 @@
 import { TableError } from '../tables/table.ts';
 import type { Allocation } from './allocation.ts';
 import type { ChannelColumns } from './channels.ts';
-import { isPart } from './directions.ts';
-import type { Column, FilePart, OpenFile, ProfileFile } from './file.ts';
-import { isSameOwner } from './headings.ts';
+import { isPart, isSiblingPart } from './directions.ts';
+import type { FilePart, OpenFile, ProfileFile } from './file.ts';
 import {
   appliesTo,
   COLUMN_KEYS,
@@ -15,7 +14,6 @@ import {
 } from './meter-choices.ts';
 import { findChannel, findMeter } from './meters.ts';
 import { findRegisterFactor } from './register-factor.ts';
-import { formOf } from './relations.ts';
 import { CHANNELS, type Channel, isDrawn } from './series.ts';
 
 const OPPOSITES = { import: 'export', export: 'import', load: 'pv', pv: 'load' } as const;
@@ -28,12 +26,8 @@ function addParts(file: ProfileFile, chosen: string | string[]): string | string
   const [first] = columns;
   if (first === undefined || !columns.every(isPart)) return chosen;
 
-  const isAlike = (own: Column) =>
-    isPart(own) &&
-    own.role === first.role &&
-    isSameOwner(own, first) &&
-    formOf(file, own) === formOf(file, first);
-  return [...new Set([...columns, ...file.columns.filter(isAlike)].map(({ name }) => name))];
+  const siblings = file.columns.filter((own) => isSiblingPart(file, own, first));
+  return [...new Set([...columns, ...siblings].map(({ name }) => name))];
 }
 
 /** Throws TableError if the file's options give the meter another factor. */

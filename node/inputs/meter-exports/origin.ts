@@ -1,7 +1,8 @@
 /** What a file says about one of its series, apart from the energy: where it has rows, and what had to be guessed. */
-import { isDraw, isFeed } from './directions.ts';
+import { isFeed } from './directions.ts';
 import { isRemainder } from './doubts.ts';
 import type { Column, FilePart, ProfileFile } from './file.ts';
+import { findMeterlessEntry } from './meterless-entry.ts';
 import { isDrawn, joinPeriods, type Origin, type Period } from './series.ts';
 
 /** A register measures from its first row to its last. */
@@ -13,17 +14,6 @@ function listRows({ timeline: { startMs, endMs, stampMs } }: Column, isRegister:
 /** A direction is guessed unless a heading, a layout or an option gives it. */
 function hasGuessedDirection(file: ProfileFile, { index, role, isInferred }: Column): boolean {
   return isInferred ? file.columns[index]!.role === 'unnamed' : role === 'unnamed' || role === 'other';
-}
-
-/** Release 0.12.0 printed answers to the solar stop with just two keys: a file pattern and the columns. */
-function findMeterlessEntry(part: FilePart): string | undefined {
-  const { file, options, byName, columns, channel, isConfirmed } = part;
-  if (isConfirmed || (channel !== 'import' && channel !== 'export')) return undefined;
-  if (!columns.every(({ index }) => isDraw(file.columns[index]!))) return undefined;
-
-  const key = `${channel}Column` as const;
-  const entry = byName.findLast((choice) => choice[key] !== undefined && choice[key] === options[key]);
-  return entry && Object.keys(entry).length === 2 ? JSON.stringify(entry) : undefined;
 }
 
 export function describeOrigin(part: FilePart, summands: readonly { cumulative: boolean }[]): Origin {

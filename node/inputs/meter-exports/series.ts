@@ -49,6 +49,15 @@ export interface Register {
   readonly readings: readonly RegisterReading[];
 }
 
+/** An entry of `fileChoices` that directs columns headed as a draw. It may be another meter's answer. */
+export interface MeterlessEntry {
+  readonly text: string;
+  readonly channel: Channel;
+  readonly columns: readonly string[];
+  /** The other tariffs or phases of those columns. */
+  readonly omitted: readonly string[];
+}
+
 export interface Origin {
   readonly path: string;
   readonly layout: string;
@@ -60,8 +69,7 @@ export interface Origin {
   readonly opposite: readonly string[];
   /** Whether the user has said in which direction these columns flow. */
   readonly isChosen: boolean;
-  /** The entry of `fileChoices`, as text, that alone directs columns headed as a draw. It may be another meter's answer. */
-  readonly meterlessEntry: string | undefined;
+  readonly meterlessEntry: MeterlessEntry | undefined;
   /** Set if the file decides whether an import may be solar generation, whichever of its days are billed. */
   readonly isSolar: boolean | undefined;
   /** Whether the series is only what is left after sharing. */

@@ -11,6 +11,7 @@ import {
   type Channel,
   type FileSeries,
   isDrawn,
+  type MeterlessEntry,
   type Period,
   type Series,
   sliceSeries,
@@ -74,24 +75,38 @@ function offerTwoDirections(flow: DirectedFlow, file: FileSeries): string {
   return `if ${question}, ${offer('swapped')}${swapping}. If the headings are right, ${offer('both')}${completing}`;
 }
 
-function offerDirections(flow: DirectedFlow, file: FileSeries): string {
-  const isTwoWay = listOppositeColumns(flow).length > 0;
-  const offers = isTwoWay ? offerTwoDirections(flow, file) : offerOneDirection(flow, file);
+const offerDirections = (flow: DirectedFlow, file: FileSeries): string =>
+  listOppositeColumns(flow).length > 0 ? offerTwoDirections(flow, file) : offerOneDirection(flow, file);
 
-  // Such an entry would go on directing other meters, and hide a tariff that was empty when it was saved.
-  const entry = file.origin!.meterlessEntry;
-  return entry === undefined ? offers : `delete ${entry} from "fileChoices". Then, ${offers}`;
+const listEntries = (files: readonly FileSeries[]): MeterlessEntry[] =>
+  files.flatMap(({ origin }) => origin!.meterlessEntry ?? []);
+
+/** The omitted tariffs are not billed, or are billed in the other direction. */
+export function describeOmittedTariffs(flow: DirectedFlow): Fault | undefined {
+  const { name, channel, byFile, span } = flow;
+  const entry = listEntries(selectFiles(byFile, span)).find(({ omitted }) => omitted.length > 0);
+  if (entry === undefined) return undefined;
+
+  // The meter's other flow would repeat this message.
+  const isRepeated = listEntries(listOppositeFiles(flow)).some(({ text }) => text === entry.text);
+  if (isRepeated && !isDrawn(channel)) return undefined;
+
+  return {
+    problem: `the ${name} is incomplete, because an entry that names no meter reads ${listOf(entry.columns)} as ${entry.channel} without ${listOf(entry.omitted)}`,
+    remedy: `delete ${entry.text} from "fileChoices", and repeat the command. To ignore a column, start its heading with #`,
+  };
 }
 
 /** An entry for a roof's file also turns the homes in that file, and in files of a similar name, into producers. */
 export function describeMeterlessExport(flow: DirectedFlow): Fault | undefined {
   const { name, channel, byFile, span } = flow;
-  const file = selectFiles(byFile, span).find(({ origin }) => origin!.meterlessEntry !== undefined);
-  if (file === undefined || isDrawn(channel) || listOppositeColumns(flow).length > 0) return undefined;
+  const [entry] = listEntries(selectFiles(byFile, span));
+  if (entry === undefined || isDrawn(channel) || listOppositeColumns(flow).length > 0) return undefined;
 
-  const columns = listOf([file.origin!.columns].flat());
-  const problem = `${columns} is read as the ${name} only because of an entry that names no meter`;
-  return { problem, remedy: offerDirections(flow, file) };
+  return {
+    problem: `${listOf(entry.columns)} is read as the ${name} only because of an entry that names no meter`,
+    remedy: `delete ${entry.text} from "fileChoices", and repeat the command. If it chooses among several columns, rename its key to "importColumn" instead`,
+  };
 }
 
 const isAnswered = ({ origin }: FileSeries): boolean =>

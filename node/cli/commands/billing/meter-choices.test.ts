@@ -1,6 +1,6 @@
 /** An entry reaches its own meter, and overrules only the headings that it names. Two days are enough to show that. */
 import { readFileSync } from 'node:fs';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { loadVariant } from '../../../inputs/community/file/variants.ts';
 import { totalWh } from '../../../inputs/meter-exports/series.ts';
 import { kwh, listReadings, range, startJune, use, writeRows } from './testing/flat.ts';
@@ -165,41 +165,92 @@ it('reads a tariff that was empty when the other was chosen', () => {
   expect(read({ meterChoices })).toEqual({ stop: '', energy: [[0, SUN_WH + NIGHT_WH]] });
 });
 
-it.each([
-  ['exportColumn', use, USE_WH],
-  ['importColumn', sun, SUN_WH],
-])("stops at a file's %s that answered the solar stop for another meter", (key, flow, wh) => {
-  const write = (meter, own) => writeRows('Meter,Import (kWh)', (hour) => `${meter},${kwh(own(hour))}`, DAYS);
-  const { read } = start({ 'all-a': write('M1000001', flow), 'all-b': write('M1000002', sun) }, [
+describe('an entry for files that answered a solar stop', () => {
+  const MEMBERS = [
     { name: 'Home', meter: 'M1000001' },
     { name: 'Roof', meter: 'M1000002' },
-  ]);
-  const fileChoices = [{ files: 'e/all-*.csv', [key]: 'Import (kWh)' }];
+  ];
+  const TARIFFS = 'Bezug HT (kWh),Bezug NT (kWh)';
+  const files = 'e/all-*.csv';
 
-  const { stop } = read({ fileChoices });
-  expect(stop).toContain(`delete ${JSON.stringify(fileChoices[0])} from "fileChoices"`);
-
-  const [, home, roof] = listEntries(stop);
-  const right = {
+  const writeMeter = (meter, headings, flows) =>
+    writeRows(`Meter,${headings}`, (hour) => [meter, ...flows.map((flow) => kwh(flow(hour)))], DAYS);
+  const startPair = (headings, home, roof) =>
+    start(
+      { 'all-a': writeMeter('M1000001', headings, home), 'all-b': writeMeter('M1000002', headings, roof) },
+      MEMBERS,
+    );
+  const splitAt = (flow, isHigh) => [
+    (hour) => (isHigh(hour) ? flow(hour) : 0),
+    (hour) => (isHigh(hour) ? 0 : flow(hour)),
+  ];
+  const billed = (homeWh) => ({
     stop: '',
     energy: [
-      [wh, 0],
+      [homeWh, 0],
       [0, SUN_WH],
     ],
-  };
-  expect(read({ meterChoices: [home, roof] })).toEqual(right);
-  expect(read({ meterChoices: [home, roof], fileChoices })).toEqual(right);
-});
+  });
 
-it("stops at a file's answer to the solar stop that hides a tariff", () => {
-  const { read } = start({ flat: writeFlows('Bezug HT (kWh),Bezug NT (kWh)', sun, night) });
-  const entry = { files: 'e/flat.csv', importColumn: 'Bezug HT (kWh)' };
+  it('turns no home into a producer', () => {
+    const { read } = startPair('Import (kWh)', [use], [sun]);
+    const entry = { files, exportColumn: 'Import (kWh)' };
+    expect(read({ fileChoices: [entry] }).stop).toContain(
+      `delete ${JSON.stringify(entry)} from "fileChoices"`,
+    );
 
-  const { stop } = read({ fileChoices: [entry] });
-  expect(stop).toContain(`delete ${JSON.stringify(entry)}`);
-  expect(read({ meterChoices: listEntries(stop).slice(1) })).toEqual({
-    stop: '',
-    energy: [[SUN_WH + NIGHT_WH, 0]],
+    const [roof] = listEntries(read().stop);
+    expect(read({ meterChoices: [roof] })).toEqual(billed(USE_WH));
+    expect(read({ meterChoices: [roof], fileChoices: [entry] }).stop).toContain('export of meter M1000001');
+  });
+
+  it.each([
+    ['importColumn', 'Import (kWh)'],
+    ['loadColumn', 'Load (kWh)'],
+  ])('answers for no meter with its %s', (key, heading) => {
+    const { read } = startPair(heading, [sun], [sun]);
+    const fileChoices = [{ files, [key]: heading }];
+
+    const [, home, roof] = listEntries(read({ fileChoices }).stop);
+    expect(read({ meterChoices: [home, roof], fileChoices })).toEqual(billed(SUN_WH));
+  });
+
+  it('keeps its choice among columns, once each meter has an answer', () => {
+    const flows = [(hour) => 2 * sun(hour), sun];
+    const { read } = startPair('Import (kWh),Import corrected (kWh)', flows, flows);
+    const fileChoices = [{ files, importColumn: 'Import corrected (kWh)' }];
+
+    const { stop } = read({ fileChoices });
+    expect(stop).not.toContain('delete');
+
+    const [, home, roof] = listEntries(stop);
+    expect(read({ meterChoices: [home, roof], fileChoices })).toEqual(billed(SUN_WH));
+  });
+
+  it.each([
+    ['exportColumn', 'only zeros', () => true],
+    ['exportColumn', 'the mornings', (hour) => hour % 24 >= 9],
+    ['exportColumn', 'a whole day', (hour) => hour < 24],
+    ['importColumn', 'the mornings', (hour) => hour % 24 >= 9],
+  ])('stops if its %s omits a tariff with %s', (key, _, isHigh) => {
+    const { read } = startPair(TARIFFS, splitAt(use, isHigh), splitAt(sun, isHigh));
+    const entry = { files, [key]: 'Bezug HT (kWh)' };
+    const remedy = expect.stringContaining(`without "Bezug NT (kWh)"; delete ${JSON.stringify(entry)}`);
+    const meterChoices = listEntries(read().stop).slice(0, 1);
+
+    expect(read({ fileChoices: [entry] }).stop.split('\n')).toEqual([remedy, remedy]);
+    expect(read({ fileChoices: [entry], meterChoices }).stop.split('\n')).toEqual([remedy, remedy]);
+    expect(read({ meterChoices })).toEqual(billed(USE_WH));
+  });
+
+  it.each([
+    ['is zero', TARIFFS, () => 0],
+    ['is marked', 'Bezug HT (kWh),# Bezug NT (kWh)', night],
+  ])('may omit a tariff of the import that %s', (_, headings, other) => {
+    const { read } = start({ flat: writeFlows(headings, use, other) });
+    const fileChoices = [{ files: 'e/flat.csv', importColumn: 'Bezug HT (kWh)' }];
+
+    expect(read({ fileChoices })).toEqual({ stop: '', energy: [[USE_WH, 0]] });
   });
 });
 
