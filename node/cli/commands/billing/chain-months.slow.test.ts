@@ -127,6 +127,33 @@ it('uses a meter only for the days on which the member holds it', async () => {
   });
 });
 
+it('bills no energy in both directions, if a booked meter is turned round', async () => {
+  const sun = (hour) => [0.01, 0.04, 0.09, 0.13, 0.23, 0.23, 0.13, 0.09, 0.04, 0.01][hour - 7] ?? 0;
+  const use = (hour) => [0.1, 0.15][hour % 2];
+  const writeDays = (member, heading, flow) => {
+    const rows = [28, 29, 30].flatMap((day) =>
+      Array.from({ length: 24 }, (_, hour) => `${member},2027-11-${day} ${hour}:00,${flow(hour)}`),
+    );
+    writeFileSync(at(`${member}.csv`), [`meter,start,${heading} kWh`, ...rows].join('\n'));
+    return at(`${member}.csv`);
+  };
+  const roof = writeDays('p-0000', 'export', sun);
+  await book(roof, writeDays('p-0001', 'export', use));
+  const invoiced = await close('2027-11');
+
+  const files = [roof, writeDays('p-0001', 'import', use)];
+  for (const more of [[], ['--recalculate']]) {
+    expect((await billing(0, 'reconcile', ...files, ...more, '--book')).err).toMatch(
+      /error: .*9\.000 kWh of the import of p-0001 are already booked as its export.*move billing\/final\/2027-11 away/s,
+    );
+  }
+
+  // 3 kWh from the roof and 6 from the grid, less 0.30 of the grant.
+  for (const home of [0, 1]) rmSync(at(`home${home}/billing/final/2027-11`), { recursive: true });
+  await book(...files, '--month=2027-11', '--recalculate', '--supersede');
+  expect(invoiced + (await close('2027-11', '--revise'))).toBeCloseTo(2.1);
+});
+
 it("executes a month's blocks once, and again if the cache is damaged or of another branch", async () => {
   const calls = vi.spyOn(nodes[0]!.callers, 'call');
   const executions = () => calls.mock.calls.filter(([method]) => method === 'billing_getSteps').length;

@@ -20,6 +20,7 @@ import type { Settlement } from '../../../outputs/billing/final/booking.ts';
 import { History } from '../../../outputs/billing/final/history.ts';
 import {
   checkMeters,
+  describeTurnedMeters,
   describeVoided,
   listGuessedAmounts,
   listKeptDirections,
@@ -196,7 +197,11 @@ function checkMonth(
     isError: finding.severity === 'error',
   }));
   const guessed = listGuessedAmounts(reading, settled, { onChain: connections, isStated });
-  const errors = [...guessed, ...describeVoided(reading.voided, settlement)];
+  const errors = [
+    ...guessed,
+    ...describeVoided(reading.voided, settlement),
+    ...describeTurnedMeters(reading.meters, settled),
+  ];
   const kept = isRecalculated ? listKeptDirections(reading.meters, settled) : [];
   const findings = [
     ...errors.map((text) => ({ text, isError: true })),

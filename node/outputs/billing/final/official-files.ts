@@ -78,6 +78,10 @@ export function checkMeters(meters: ReadonlyMap<string, Official>, { month }: Se
   return findings.filter(({ kind }) => kind !== 'beyond-connection' && kind !== 'solar-import');
 }
 
+/** The only way to take back booked values that no file replaces. */
+const adviseFreshStart = (month: string): string =>
+  `move billing/final/${month} away, then give all of that month's files, including any --prices, with --month ${month} --recalculate --supersede`;
+
 /**
  * Calculation 1 booked values whatever their status, and later records inherit them. A recalculation cannot take back
  * those of a column without a valid one: a record does not name its meters, so they may be another meter's.
@@ -88,18 +92,15 @@ export function describeVoided([column]: readonly string[], { settled, records }
 
   const { month } = settled.month.period;
   return [
-    `every value in ${column} is marked as missing, but an earlier release may have billed them in ${month}; leaving the column out would keep them. Each signer must move billing/final/${month} away, then give all of that month's files, including any --prices, with --month ${month} --recalculate --supersede`,
+    `every value in ${column} is marked as missing, but an earlier release may have billed them in ${month}; leaving the column out would keep them. Each signer must ${adviseFreshStart(month)}`,
   ];
 }
 
 /**
- * A recalculation takes back booked values only in a direction for which the files have some, because another meter
- * may measure the other. Warns of the energy that stays in the times that the files cover.
+ * Files replace booked values only in a direction for which they have some, because another meter may measure the other.
+ * Returns the energy that stays in the times that the files cover.
  */
-export function listKeptDirections(
-  meters: ReadonlyMap<string, Official>,
-  { month, members }: SettledMonth,
-): string[] {
+function listKeptFlows(meters: ReadonlyMap<string, Official>, { month, members }: SettledMonth) {
   return members.flatMap(({ id, official }) => {
     const given = meters.get(id) ?? {};
     const rows = joinPeriods(Object.values(given.rows ?? {}).flat());
@@ -107,11 +108,39 @@ export function listKeptDirections(
       rows.some((own) => overlaps(own, { startMs: startOfStep(month, i), endMs: startOfStep(month, i + 1) }));
 
     return DIRECTIONS.filter((direction) => given[direction] === undefined).flatMap((direction) => {
-      const keptWh = sum((official[direction] ?? []).map((wh, i) => (wh && hasRows(i) ? wh : 0)));
+      const kept = (official[direction] ?? []).map((wh, i) => (wh && hasRows(i) ? wh : 0));
+      const keptWh = sum(kept);
       if (keptWh === 0) return [];
-      return `the files have no ${direction} of ${id}, so the ${withKwh(keptWh)} that were booked for their days of ${month.period.month} stay; if those are wrong, write the true values or 0 into the empty cells`;
+
+      const opposite = direction === 'import' ? 'export' : 'import';
+      const isTurned = kept.every((wh, i) => wh === 0 || wh === official[opposite]?.[i]);
+      return { id, direction, opposite, keptWh, isTurned };
     });
   });
+}
+
+/** Two meters do not agree in every step, so this is one meter, whose energy would be billed in both directions. */
+export function describeTurnedMeters(meters: ReadonlyMap<string, Official>, settled: SettledMonth): string[] {
+  const { month } = settled.month.period;
+
+  return listKeptFlows(meters, settled)
+    .filter(({ isTurned }) => isTurned)
+    .map(
+      ({ id, direction, opposite, keptWh }) =>
+        `${withKwh(keptWh)} of the ${opposite} of ${id} are already booked as its ${direction} in ${month}, and would count in both directions. If the ${opposite} is right, each signer must ${adviseFreshStart(month)}`,
+    );
+}
+
+/** Warns of the booked energy that a recalculation does not take back. */
+export function listKeptDirections(meters: ReadonlyMap<string, Official>, settled: SettledMonth): string[] {
+  const { month } = settled.month.period;
+
+  return listKeptFlows(meters, settled)
+    .filter(({ isTurned }) => !isTurned)
+    .map(
+      ({ id, direction, keptWh }) =>
+        `the files have no ${direction} of ${id}, so the ${withKwh(keptWh)} that were booked for their days of ${month} stay; if those are wrong, write the true values or 0 into the empty cells. If there are no such cells, each signer must ${adviseFreshStart(month)}`,
+    );
 }
 
 const findBilledTime = ({ period, fromStep, untilStep }: ChainMonth): Interval => ({
