@@ -144,7 +144,7 @@ it('bills no energy in both directions, if a booked meter is turned round', asyn
   const files = [roof, writeDays('p-0001', 'import', use)];
   for (const more of [[], ['--recalculate']]) {
     expect((await billing(0, 'reconcile', ...files, ...more, '--book')).err).toMatch(
-      /error: .*9\.000 kWh of the import of p-0001 are already booked as its export.*move billing\/final\/2027-11 away/s,
+      /error: .*import of p-0001 repeats the 9\.000 kWh that are booked as its export.*move billing\/final\/2027-11 away/s,
     );
   }
 

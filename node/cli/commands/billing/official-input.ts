@@ -18,12 +18,11 @@ import { periodOf } from '../../../inputs/meter-exports/series.ts';
 import { listMarkedFolders, locateBookmark } from '../../../outputs/billing/books/bookmark.ts';
 import type { Settlement } from '../../../outputs/billing/final/booking.ts';
 import { History } from '../../../outputs/billing/final/history.ts';
+import { describeTurnedMeters, listKeptDirections } from '../../../outputs/billing/final/kept-directions.ts';
 import {
   checkMeters,
-  describeTurnedMeters,
   describeVoided,
   listGuessedAmounts,
-  listKeptDirections,
   listMonths,
 } from '../../../outputs/billing/final/official-files.ts';
 import { requireRecords } from '../../../outputs/billing/final/other-books.ts';

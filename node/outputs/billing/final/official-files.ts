@@ -10,18 +10,10 @@ import {
   listOverloads,
 } from '../../../inputs/meter-exports/connection.ts';
 import { checkPlausibility } from '../../../inputs/meter-exports/plausibility.ts';
-import {
-  type Period as Interval,
-  joinPeriods,
-  overlaps,
-  type Series,
-  sliceSeries,
-} from '../../../inputs/meter-exports/series.ts';
+import { type Period as Interval, type Series, sliceSeries } from '../../../inputs/meter-exports/series.ts';
 import { localDateAt } from '../../../platform/time/local-time.ts';
-import { sum } from '../../../platform/util/sums.ts';
 import { addMonths } from '../../../platform/util/time.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
-import { withKwh } from '../../reports/format.ts';
 import { minuteText } from '../../reports/statement/rows.ts';
 import { describeConstant } from '../constant-columns.ts';
 import { askForRegisterDirection, describeFileFault } from '../file-faults.ts';
@@ -29,6 +21,7 @@ import type { Official, OfficialSources } from '../official-meters.ts';
 import { finalSteps, type Period, spanText, stepStartMs } from '../period.ts';
 import { intersect, isEmpty } from '../spans.ts';
 import { type ChainMonth, startOfStep } from './chain-month.ts';
+import { adviseFreshStart } from './kept-directions.ts';
 import type { SettledMonth } from './settle-month.ts';
 import type { MonthSettlement } from './settlement.ts';
 
@@ -78,10 +71,6 @@ export function checkMeters(meters: ReadonlyMap<string, Official>, { month }: Se
   return findings.filter(({ kind }) => kind !== 'beyond-connection' && kind !== 'solar-import');
 }
 
-/** The only way to take back booked values that no file replaces. */
-const adviseFreshStart = (month: string): string =>
-  `move billing/final/${month} away, then give all of that month's files, including any --prices, with --month ${month} --recalculate --supersede`;
-
 /**
  * Calculation 1 booked values whatever their status, and later records inherit them. A recalculation cannot take back
  * those of a column without a valid one: a record does not name its meters, so they may be another meter's.
@@ -94,53 +83,6 @@ export function describeVoided([column]: readonly string[], { settled, records }
   return [
     `every value in ${column} is marked as missing, but an earlier release may have billed them in ${month}; leaving the column out would keep them. Each signer must ${adviseFreshStart(month)}`,
   ];
-}
-
-/**
- * Files replace booked values only in a direction for which they have some, because another meter may measure the other.
- * Returns the energy that stays in the times that the files cover.
- */
-function listKeptFlows(meters: ReadonlyMap<string, Official>, { month, members }: SettledMonth) {
-  return members.flatMap(({ id, official }) => {
-    const given = meters.get(id) ?? {};
-    const rows = joinPeriods(Object.values(given.rows ?? {}).flat());
-    const hasRows = (i: number) =>
-      rows.some((own) => overlaps(own, { startMs: startOfStep(month, i), endMs: startOfStep(month, i + 1) }));
-
-    return DIRECTIONS.filter((direction) => given[direction] === undefined).flatMap((direction) => {
-      const kept = (official[direction] ?? []).map((wh, i) => (wh && hasRows(i) ? wh : 0));
-      const keptWh = sum(kept);
-      if (keptWh === 0) return [];
-
-      const opposite = direction === 'import' ? 'export' : 'import';
-      const isTurned = kept.every((wh, i) => wh === 0 || wh === official[opposite]?.[i]);
-      return { id, direction, opposite, keptWh, isTurned };
-    });
-  });
-}
-
-/** Two meters do not agree in every step, so this is one meter, whose energy would be billed in both directions. */
-export function describeTurnedMeters(meters: ReadonlyMap<string, Official>, settled: SettledMonth): string[] {
-  const { month } = settled.month.period;
-
-  return listKeptFlows(meters, settled)
-    .filter(({ isTurned }) => isTurned)
-    .map(
-      ({ id, direction, opposite, keptWh }) =>
-        `${withKwh(keptWh)} of the ${opposite} of ${id} are already booked as its ${direction} in ${month}, and would count in both directions. If the ${opposite} is right, each signer must ${adviseFreshStart(month)}`,
-    );
-}
-
-/** Warns of the booked energy that a recalculation does not take back. */
-export function listKeptDirections(meters: ReadonlyMap<string, Official>, settled: SettledMonth): string[] {
-  const { month } = settled.month.period;
-
-  return listKeptFlows(meters, settled)
-    .filter(({ isTurned }) => !isTurned)
-    .map(
-      ({ id, direction, keptWh }) =>
-        `the files have no ${direction} of ${id}, so the ${withKwh(keptWh)} that were booked for their days of ${month} stay; if those are wrong, write the true values or 0 into the empty cells. If there are no such cells, each signer must ${adviseFreshStart(month)}`,
-    );
 }
 
 const findBilledTime = ({ period, fromStep, untilStep }: ChainMonth): Interval => ({
@@ -225,7 +167,7 @@ export function listGuessedAmounts(
 
   for (const fault of listFileFaults(sources, settled))
     problems.push(
-      `${fault}. Each signer needs that entry, in the community file that it names with --community`,
+      `${fault}. Each signer must make that change in the community file that it names with --community`,
     );
 
   const needsPrices = month.recorded.steps.some(({ policy }) => followsWholesale(policy.tariff));

@@ -1,0 +1,84 @@
+/**
+ * Checks the booked energy that new files leave in place. They replace values only in a direction for which they have
+ * some, because another meter may measure the other.
+ */
+import { DIRECTIONS } from '../../../chain/accounting/official-readings.ts';
+import { joinPeriods, overlaps } from '../../../inputs/meter-exports/series.ts';
+import { sum, sumBy } from '../../../platform/util/sums.ts';
+import { DAY_MS, HOUR_MS } from '../../../platform/util/time.ts';
+import { withKwh } from '../../reports/format.ts';
+import type { Official } from '../official-meters.ts';
+import { startOfStep } from './chain-month.ts';
+import type { SettledMonth } from './settle-month.ts';
+
+/** A later download of the same meter may have corrected this much of its energy. */
+const MAX_CORRECTED_PERCENT = 5;
+
+/** The only way to take back booked values that no file replaces. */
+export const adviseFreshStart = (month: string): string =>
+  `move billing/final/${month} away, then give all of that month's files, including any --prices, with --month ${month} --recalculate --supersede`;
+
+/** The difference from `other`, in the groups of `size` steps in which `kept` has energy. */
+function sumDifferences(kept: readonly number[], other: readonly number[], size: number): number {
+  const groups = Map.groupBy(kept.keys(), (i) => Math.floor(i / size));
+
+  return sumBy([...groups.values()], (steps) => {
+    const keptWh = sumBy(steps, (i) => kept[i]!);
+    return keptWh === 0 ? 0 : Math.abs(keptWh - sumBy(steps, (i) => other[i]!));
+  });
+}
+
+/** Whether `other` holds the energy of `kept` again. A long interval is divided differently in each direction. */
+export function isRepeatedIn(kept: readonly number[], other: readonly number[], stepMs: number): boolean {
+  const keptWh = sum(kept);
+  if (keptWh === sum(other)) return true;
+
+  return [stepMs, HOUR_MS, DAY_MS].some((groupMs) => {
+    const differenceWh = sumDifferences(kept, other, Math.ceil(groupMs / stepMs));
+    return 100 * differenceWh <= MAX_CORRECTED_PERCENT * keptWh;
+  });
+}
+
+/** The energy that stays in the times that the files cover. */
+function listKeptFlows(meters: ReadonlyMap<string, Official>, { month, members }: SettledMonth) {
+  return members.flatMap(({ id, official }) => {
+    const given = meters.get(id) ?? {};
+    const rows = joinPeriods(Object.values(given.rows ?? {}).flat());
+    const hasRows = (i: number) =>
+      rows.some((own) => overlaps(own, { startMs: startOfStep(month, i), endMs: startOfStep(month, i + 1) }));
+
+    return DIRECTIONS.filter((direction) => given[direction] === undefined).flatMap((direction) => {
+      const kept = (official[direction] ?? []).map((wh, i) => (wh && hasRows(i) ? wh : 0));
+      const keptWh = sum(kept);
+      if (keptWh === 0) return [];
+
+      const opposite = direction === 'import' ? 'export' : 'import';
+      const other = kept.map((_, i) => (hasRows(i) ? (official[opposite]?.[i] ?? 0) : 0));
+      return { id, direction, opposite, keptWh, isTurned: isRepeatedIn(kept, other, month.period.stepMs) };
+    });
+  });
+}
+
+/** A meter whose direction was corrected would be billed in both. */
+export function describeTurnedMeters(meters: ReadonlyMap<string, Official>, settled: SettledMonth): string[] {
+  const { month } = settled.month.period;
+
+  return listKeptFlows(meters, settled)
+    .filter(({ isTurned }) => isTurned)
+    .map(
+      ({ id, direction, opposite, keptWh }) =>
+        `the ${opposite} of ${id} repeats the ${withKwh(keptWh)} that are booked as its ${direction} in ${month}, so they would count twice. If both directions are right, give their files together. If only the ${opposite} is, each signer must ${adviseFreshStart(month)}`,
+    );
+}
+
+/** Warns of the booked energy that a recalculation does not take back. */
+export function listKeptDirections(meters: ReadonlyMap<string, Official>, settled: SettledMonth): string[] {
+  const { month } = settled.month.period;
+
+  return listKeptFlows(meters, settled)
+    .filter(({ isTurned }) => !isTurned)
+    .map(
+      ({ id, direction, keptWh }) =>
+        `the files have no ${direction} of ${id}, so the ${withKwh(keptWh)} that were booked for their days of ${month} stay; if those are wrong, write the true values or 0 into the empty cells. If there are no such cells, each signer must ${adviseFreshStart(month)}`,
+    );
+}
