@@ -9,27 +9,40 @@ import { type Channel, isDrawn, type MeterlessEntry } from './series.ts';
 
 const listNames = (columns: readonly Column[]): string[] => [...new Set(columns.map(({ name }) => name))];
 
-/** The entry that gives `chosen` their channel, if their headings call them a draw. */
-function findEntry(part: FilePart, channel: Channel, chosen: readonly Column[]): MeterlessEntry | undefined {
-  const { file, options, byName } = part;
-  const key = `${channel}Column` as const;
-  const entry = byName.findLast((choice) => choice[key] !== undefined && choice[key] === options[key]);
-  if (entry === undefined || Object.keys(entry).length !== 2) return undefined;
+/** Gives columns the roles that their headings state. */
+const restoreRoles = ({ file }: FilePart, columns: readonly Column[]): Column[] =>
+  columns.map(({ index }) => file.columns[index]!);
 
-  const headed = chosen.map(({ index }) => file.columns[index]!);
-  const [first] = headed;
-  if (first === undefined || !headed.every(isDraw)) return undefined;
-
-  // Beside an export, even a tariff of zeros makes the meter seem to have two directions.
-  const columns = listNames(headed);
-  const omitted = file.columns
-    .filter((own) => own.meter === first.meter && !own.isMarked && !columns.includes(own.name))
-    .filter((own) => isSiblingPart(file, own, first) && (channel === 'export' || !isZero(own)));
-
-  return { text: JSON.stringify(entry), channel, columns, omitted: listNames(omitted) };
+/** The tariffs or phases of a column's flow that hold energy. */
+function listSiblings({ file }: FilePart, column: Column): Column[] {
+  const counts = (own: Column) => own.meter === column.meter && !own.isMarked && !isZero(own);
+  return file.columns.filter((own) => isSiblingPart(file, own, column) && counts(own));
 }
 
-/** A meter's own answer outranks such an entry, but does not bring back the tariffs that it omits. */
+/** The draws that stay beside an export. Even zeros make the meter seem to have two directions. */
+function listUnturned(part: FilePart): Column[] {
+  const draws = isDrawn(part.channel) ? part.columns : part.opposite;
+  return restoreRoles(part, draws).filter(isDraw);
+}
+
+/** The entry that gives `chosen` their channel, if their headings call them a draw. */
+function findEntry(part: FilePart, channel: Channel, chosen: readonly Column[]): MeterlessEntry | undefined {
+  const key = `${channel}Column` as const;
+  const entry = part.byName.findLast(
+    (choice) => choice[key] !== undefined && choice[key] === part.options[key],
+  );
+  if (entry === undefined || Object.keys(entry).length !== 2) return undefined;
+
+  const headed = restoreRoles(part, chosen);
+  if (headed.length === 0 || !headed.every(isDraw)) return undefined;
+
+  const columns = listNames(headed);
+  const related = channel === 'export' ? listUnturned(part) : listSiblings(part, headed[0]!);
+  const omitted = listNames(related).filter((name) => !columns.includes(name));
+  return { text: JSON.stringify(entry), channel, columns, omitted };
+}
+
+/** A meter's own answer outranks such an entry, but does not bring back the columns that it omits. */
 export function findMeterlessEntry(part: FilePart): MeterlessEntry | undefined {
   const { channel, columns, opposite, isConfirmed } = part;
   if (channel === 'pv') return undefined;

@@ -54,7 +54,7 @@ export interface MeterlessEntry {
   readonly text: string;
   readonly channel: Channel;
   readonly columns: readonly string[];
-  /** The other tariffs or phases of those columns. */
+  /** The columns of the same flow that it does not name, such as another tariff. */
   readonly omitted: readonly string[];
 }
 

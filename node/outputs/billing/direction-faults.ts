@@ -81,19 +81,22 @@ const offerDirections = (flow: DirectedFlow, file: FileSeries): string =>
 const listEntries = (files: readonly FileSeries[]): MeterlessEntry[] =>
   files.flatMap(({ origin }) => origin!.meterlessEntry ?? []);
 
-/** The omitted tariffs are not billed, or are billed in the other direction. */
-export function describeOmittedTariffs(flow: DirectedFlow): Fault | undefined {
-  const { name, channel, byFile, span } = flow;
-  const entry = listEntries(selectFiles(byFile, span)).find(({ omitted }) => omitted.length > 0);
-  if (entry === undefined) return undefined;
+/** The omitted columns would not be billed, or would be billed in the other direction. */
+export function describeOmittedColumns(flow: DirectedFlow): Fault | undefined {
+  const { channel, byFile, span } = flow;
+  const origin = selectFiles(byFile, span).find(
+    (file) => file.origin!.meterlessEntry?.omitted.length,
+  )?.origin;
+  const entry = origin?.meterlessEntry;
+  if (origin === undefined || entry === undefined) return undefined;
 
   // The meter's other flow would repeat this message.
   const isRepeated = listEntries(listOppositeFiles(flow)).some(({ text }) => text === entry.text);
   if (isRepeated && !isDrawn(channel)) return undefined;
 
   return {
-    problem: `the ${name} is incomplete, because an entry that names no meter reads ${listOf(entry.columns)} as ${entry.channel} without ${listOf(entry.omitted)}`,
-    remedy: `delete ${entry.text} from "fileChoices", and repeat the command. To ignore a column, start its heading with #`,
+    problem: `an entry that names no meter reads ${listOf(entry.columns)} as ${entry.channel}, but not ${listOf(entry.omitted)}`,
+    remedy: `delete ${entry.text} from "fileChoices", and repeat the command. Only if it is right for every meter in those files, add "layout":${JSON.stringify(origin.layout)} to it instead`,
   };
 }
 

@@ -10,7 +10,7 @@ import {
   type DirectedFlow,
   describeContradiction,
   describeMeterlessExport,
-  describeOmittedTariffs,
+  describeOmittedColumns,
   describeSolarDraw,
 } from './direction-faults.ts';
 import { type Fault, formatEntry, NAMELESS_REMEDY, selectFiles } from './meter-entries.ts';
@@ -82,7 +82,7 @@ const formatFault = ({ problem, remedy }: Fault, { saved }: Pick<BilledFlow, 'sa
 /** `isPaired`: a question covers the meter's two guessed directions. */
 export function describeFileFault(flow: BilledFlow, timeZone: string, isPaired = false): string | undefined {
   const fault =
-    describeOmittedTariffs(flow) ??
+    describeOmittedColumns(flow) ??
     describeRemainder(flow) ??
     describeSums(flow, timeZone) ??
     describePower(flow) ??

@@ -235,12 +235,32 @@ describe('an entry for files that answered a solar stop', () => {
   ])('stops if its %s omits a tariff with %s', (key, _, isHigh) => {
     const { read } = startPair(TARIFFS, splitAt(use, isHigh), splitAt(sun, isHigh));
     const entry = { files, [key]: 'Bezug HT (kWh)' };
-    const remedy = expect.stringContaining(`without "Bezug NT (kWh)"; delete ${JSON.stringify(entry)}`);
+    const remedy = expect.stringContaining(`but not "Bezug NT (kWh)"; delete ${JSON.stringify(entry)}`);
     const meterChoices = listEntries(read().stop).slice(0, 1);
 
     expect(read({ fileChoices: [entry] }).stop.split('\n')).toEqual([remedy, remedy]);
     expect(read({ fileChoices: [entry], meterChoices }).stop.split('\n')).toEqual([remedy, remedy]);
     expect(read({ meterChoices })).toEqual(billed(USE_WH));
+  });
+
+  it.each([
+    [TARIFFS, (flow) => splitAt(flow, (hour) => hour % 24 >= 9)],
+    ['Bezug (kW)', (flow) => [flow]],
+  ])('stops if its exportColumn leaves the same energy as an import in %s', (headings, repeat) => {
+    const { read } = startPair(`Bezug (kWh),${headings}`, [use, ...repeat(use)], [sun, ...repeat(sun)]);
+    const entry = { files, exportColumn: 'Bezug (kWh)' };
+    const remedy = expect.stringContaining(`delete ${JSON.stringify(entry)}`);
+
+    expect(read({ fileChoices: [entry] }).stop.split('\n')).toEqual([remedy, remedy]);
+    expect(read({ meterChoices: listEntries(read().stop).slice(0, 1) })).toEqual(billed(USE_WH));
+  });
+
+  it('omits a tariff once it names the layout, as the stop says', () => {
+    const { read } = start({ flat: writeFlows(TARIFFS, use, night) });
+    const entry = { files: 'e/flat.csv', importColumn: 'Bezug HT (kWh)' };
+    const [, layout] = /add "layout":"(.*?)" to it/.exec(read({ fileChoices: [entry] }).stop);
+
+    expect(read({ fileChoices: [{ ...entry, layout }] })).toEqual({ stop: '', energy: [[USE_WH, 0]] });
   });
 
   it.each([
@@ -251,6 +271,27 @@ describe('an entry for files that answered a solar stop', () => {
     const fileChoices = [{ files: 'e/flat.csv', importColumn: 'Bezug HT (kWh)' }];
 
     expect(read({ fileChoices })).toEqual({ stop: '', energy: [[USE_WH, 0]] });
+  });
+});
+
+describe('a file with tariffs and phases', () => {
+  const HEADINGS = 'Bezug HT (kWh),Bezug NT (kWh),Bezug L1 (kWh),Bezug L2 (kWh)';
+  const tariffs = [(hour) => (hour % 24 < 6 ? 0 : use(hour)), (hour) => (hour % 24 < 6 ? use(hour) : 0)];
+
+  it.each([
+    [{}],
+    [{ fileChoices: [{ files: 'e/flat.csv', importColumn: ['Bezug HT (kWh)', 'Bezug NT (kWh)'] }] }],
+    [{ meterChoices: [{ meter: 'flat', importColumn: 'Bezug HT (kWh)' }] }],
+  ])('counts its energy once, with %j', (keys) => {
+    const phases = [(hour) => use(hour) - 20 - (hour % 5), (hour) => 20 + (hour % 5)];
+    const { read } = start({ flat: writeFlows(HEADINGS, ...tariffs, ...phases) });
+
+    expect(read(keys)).toEqual({ stop: '', energy: [[USE_WH, 0]] });
+  });
+
+  it('is asked about if they disagree', () => {
+    const { read } = start({ flat: writeFlows(HEADINGS, ...tariffs, (hour) => 2 * use(hour), night) });
+    expect(read).toThrow('several columns could hold the import');
   });
 });
 
