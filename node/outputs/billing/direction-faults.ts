@@ -94,9 +94,14 @@ export function describeOmittedColumns(flow: DirectedFlow): Fault | undefined {
   const isRepeated = listEntries(listOppositeFiles(flow)).some(({ text }) => text === entry.text);
   if (isRepeated && !isDrawn(channel)) return undefined;
 
+  const [named, omitted] = [entry.columns, entry.omitted].map(listOf);
+  const isExport = entry.channel === 'export';
+  const rest = isExport ? `and ${omitted} as import` : `without ${omitted}`;
+  const claim = isExport ? `feeds in ${named} and draws ${omitted}` : `is billed only for ${named}`;
+
   return {
-    problem: `an entry that names no meter reads ${listOf(entry.columns)} as ${entry.channel}, but not ${listOf(entry.omitted)}`,
-    remedy: `delete ${entry.text} from "fileChoices", and repeat the command. Only if it is right for every meter in those files, add "layout":${JSON.stringify(origin.layout)} to it instead`,
+    problem: `an entry that names no meter reads ${named} as ${entry.channel}, ${rest}`,
+    remedy: `if every meter in those files ${claim}, add "layout":${JSON.stringify(origin.layout)} to that entry. Otherwise delete ${entry.text} from "fileChoices", and repeat the command`,
   };
 }
 

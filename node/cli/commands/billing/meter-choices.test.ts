@@ -235,7 +235,7 @@ describe('an entry for files that answered a solar stop', () => {
   ])('stops if its %s omits a tariff with %s', (key, _, isHigh) => {
     const { read } = startPair(TARIFFS, splitAt(use, isHigh), splitAt(sun, isHigh));
     const entry = { files, [key]: 'Bezug HT (kWh)' };
-    const remedy = expect.stringContaining(`but not "Bezug NT (kWh)"; delete ${JSON.stringify(entry)}`);
+    const remedy = expect.stringContaining(`Otherwise delete ${JSON.stringify(entry)}`);
     const meterChoices = listEntries(read().stop).slice(0, 1);
 
     expect(read({ fileChoices: [entry] }).stop.split('\n')).toEqual([remedy, remedy]);
@@ -255,12 +255,23 @@ describe('an entry for files that answered a solar stop', () => {
     expect(read({ meterChoices: listEntries(read().stop).slice(0, 1) })).toEqual(billed(USE_WH));
   });
 
-  it('omits a tariff once it names the layout, as the stop says', () => {
-    const { read } = start({ flat: writeFlows(TARIFFS, use, night) });
-    const entry = { files: 'e/flat.csv', importColumn: 'Bezug HT (kWh)' };
-    const [, layout] = /add "layout":"(.*?)" to it/.exec(read({ fileChoices: [entry] }).stop);
+  it.each([
+    ['importColumn', TARIFFS, 'is billed only for "Bezug NT (kWh)"', [SUN_WH, 0]],
+    [
+      'exportColumn',
+      'Verbruik (kWh),Levering (kWh)',
+      'feeds in "Levering (kWh)" and draws "Verbruik (kWh)"',
+      [NIGHT_WH, SUN_WH],
+    ],
+  ])('keeps its %s once it names the layout, as the stop says', (key, headings, claim, energy) => {
+    const { read } = start({ flat: writeFlows(headings, night, sun) });
+    const entry = { files: 'e/flat.csv', [key]: headings.split(',')[1] };
 
-    expect(read({ fileChoices: [{ ...entry, layout }] })).toEqual({ stop: '', energy: [[USE_WH, 0]] });
+    const { stop } = read({ fileChoices: [entry] });
+    expect(stop).toContain(`if every meter in those files ${claim}`);
+
+    const [, layout] = /add "layout":"(.*?)"/.exec(stop);
+    expect(read({ fileChoices: [{ ...entry, layout }] })).toEqual({ stop: '', energy: [energy] });
   });
 
   it.each([
@@ -281,6 +292,7 @@ describe('a file with tariffs and phases', () => {
   it.each([
     [{}],
     [{ fileChoices: [{ files: 'e/flat.csv', importColumn: ['Bezug HT (kWh)', 'Bezug NT (kWh)'] }] }],
+    [{ fileChoices: [{ files: 'e/flat.csv', importColumn: HEADINGS.split(',') }] }],
     [{ meterChoices: [{ meter: 'flat', importColumn: 'Bezug HT (kWh)' }] }],
   ])('counts its energy once, with %j', (keys) => {
     const phases = [(hour) => use(hour) - 20 - (hour % 5), (hour) => 20 + (hour % 5)];
@@ -289,9 +301,19 @@ describe('a file with tariffs and phases', () => {
     expect(read(keys)).toEqual({ stop: '', energy: [[USE_WH, 0]] });
   });
 
-  it('is asked about if they disagree', () => {
-    const { read } = start({ flat: writeFlows(HEADINGS, ...tariffs, (hour) => 2 * use(hour), night) });
+  it.each([
+    ['the phases have more', [...tariffs, (hour) => 2 * use(hour), night]],
+    ['a tariff lacks its energy', [tariffs[0], () => 0, (hour) => use(hour) - 20, () => 20]],
+  ])('is asked about if %s', (_, flows) => {
+    const { read } = start({ flat: writeFlows(HEADINGS, ...flows) });
     expect(read).toThrow('several columns could hold the import');
+  });
+
+  it("is not asked about a submeter's phase", () => {
+    const headings = 'Bezug HT (kWh),Bezug NT (kWh),Garage Bezug L1 (kWh)';
+    const { read } = start({ flat: writeFlows(headings, ...tariffs, (hour) => 20 + (hour % 5)) });
+
+    expect(read()).toEqual({ stop: '', energy: [[USE_WH, 0]] });
   });
 });
 
