@@ -309,6 +309,21 @@ describe('a file with tariffs and phases', () => {
     expect(read).toThrow('several columns could hold the import');
   });
 
+  it.each([0, 32])('counts its energy once beside a garage of %i Wh', (wh) => {
+    const flows = [...tariffs, (hour) => use(hour) - 20, () => 20, (hour) => wh && wh + (hour % 3)];
+    const { read } = start({ flat: writeFlows(`${HEADINGS},Garage Bezug L1 (kWh)`, ...flows) });
+
+    expect(read()).toEqual({ stop: '', energy: [[USE_WH, 0]] });
+  });
+
+  it('adds a chosen garage that uses as much each day', () => {
+    const headings = 'Bezug HT (kWh),Bezug NT (kWh),Garage Bezug L1 (kWh)';
+    const { read } = start({ flat: writeFlows(headings, ...tariffs, (hour) => use(hour ^ 1)) });
+    const fileChoices = [{ files: 'e/flat.csv', importColumn: headings.split(',') }];
+
+    expect(read({ fileChoices })).toEqual({ stop: '', energy: [[2 * USE_WH, 0]] });
+  });
+
   it("is not asked about a submeter's phase", () => {
     const headings = 'Bezug HT (kWh),Bezug NT (kWh),Garage Bezug L1 (kWh)';
     const { read } = start({ flat: writeFlows(headings, ...tariffs, (hour) => 20 + (hour % 5)) });
