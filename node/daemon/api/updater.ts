@@ -1,5 +1,6 @@
 /** Keeps the running totals near the tip in the background, so that queries have few blocks left to sum. */
 
+import { isProven } from '../../chain/core/light/proven-state.ts';
 import { pacedSteps } from '../../platform/time/launcher-link.ts';
 import { markBug } from '../../platform/util/bugs.ts';
 import type { NodeAccess } from '../access/node-access.ts';
@@ -21,6 +22,8 @@ export function createTotalsUpdater(access: NodeAccess, log: Log) {
   const dueHeight = () => chain.tip().height - (chain.tip().height % TOTALS_INTERVAL);
   // Catching up with peers has priority.
   const isSyncing = () => chain.bestHeader().height > chain.tip().height + TOTALS_INTERVAL;
+  // A restarted light node has no state until a full node provides it.
+  const hasState = () => isProven(chain.execution(chain.tip()).state);
   // A paced run is short, and few of its many light nodes are ever asked. A query sums what is missing.
   const isOnDemand =
     access.store.isLight === true && pacedSteps() !== undefined && access.config.chain.keepBlocks === null;
@@ -48,7 +51,7 @@ export function createTotalsUpdater(access: NodeAccess, log: Log) {
       if (isRunning || isOnDemand) return;
 
       isRunning = true;
-      while (!isStopped && !isSyncing() && dueHeight() > attempted) {
+      while (!isStopped && !isSyncing() && dueHeight() > attempted && hasState()) {
         attempted = dueHeight();
         await run().catch((error: unknown) => {
           // Errors are expected during shutdown, when the store closes.

@@ -42,7 +42,7 @@ describe.each([5, 7])('on protocol %i', (version) => {
   const full = plannedChain(steps, { version }).access;
   const { chain } = full.core;
 
-  async function start(keepBlocks: number | null, raw = createMemoryStore(new Map())) {
+  async function start(keepBlocks: number | null, raw = createMemoryStore(new Map()), onOpen = () => {}) {
     const block = { signedHeader: chain.genesis.signed, transactions: [] };
     const signer = accountSigner(MEMBER);
     const opened = await readLightChain(raw, {
@@ -53,15 +53,18 @@ describe.each([5, 7])('on protocol %i', (version) => {
     });
     opened.store.index.enable();
 
+    const config = { ...full.config, roles: ['light'], member: MEMBER, chain: { keepBlocks } };
+    const access = { ...full, ...opened, signer, config } as NodeAccess;
+    const warn = vi.fn();
+    const updater = createTotalsUpdater(access, { info() {}, warn });
+    await onOpen(updater);
+
     const ask = serving(full);
     const hasState = () => 'market' in opened.core.chain.execution(opened.core.chain.tip()).state;
     const isSynced = () => opened.core.chain.tip().idHex === chain.tip().idHex && hasState();
     await syncTo(opened, Number.POSITIVE_INFINITY, async (...args) => (isSynced() ? null : ask(...args)));
 
-    const config = { ...full.config, roles: ['light'], member: MEMBER, chain: { keepBlocks } };
-    const access = { ...full, ...opened, signer, config } as NodeAccess;
-    const warn = vi.fn();
-    await createTotalsUpdater(access, { info() {}, warn }).update();
+    await updater.update();
     return { ...opened, ...callersOf(access), access, raw, warn };
   }
 
@@ -155,6 +158,14 @@ describe.each([5, 7])('on protocol %i', (version) => {
     );
     await expect(interrupted).rejects.toMatchObject({ code: 'HISTORY_NOT_KEPT' });
     expect(await call('prosumer_getStatement', { id })).toEqual(expected);
+  });
+
+  it('waits for a state after a restart, without a warning, and then prunes', async () => {
+    const { raw } = await start(null);
+    const { warn } = await start(64, raw, (updater) => updater.update());
+
+    expect(warn).not.toHaveBeenCalled();
+    expect((await deletionsOf(raw, familyRange('receipts'))).length).toBeLessThan(chain.tip().height);
   });
 
   it('deletes nothing if the statement cannot be stored', async () => {
