@@ -147,7 +147,8 @@ function endDue(storm: Storm, nowSeconds: number): void {
 
 /**
  * One write of each kind, which no fault can excuse. They are sent as a step's window opens, and the first fault waits
- * for two steps. Their amounts differ from those of all `later` actions.
+ * for three steps: after slow blocks, the market clock can catch up two at once. Their amounts differ from those of all
+ * `later` actions.
  */
 export function drawOpening(
   { rng, nodes }: Pick<Storm, 'rng' | 'nodes'>,
@@ -165,7 +166,7 @@ export function drawOpening(
   if (buyer) writes.push({ do: 'contract', node, buyer, ...terms });
   if (regulator) writes.push({ do: 'pay', node: regulator.name, payer: node, microEur: 1 + later.length });
 
-  return [{ do: 'wait', steps: 1 }, ...writes, { do: 'wait', steps: 2 }];
+  return [{ do: 'wait', steps: 1 }, ...writes, { do: 'wait', steps: 3 }];
 }
 
 /** The waits add up to `minutes`, and every fault is undone. */
