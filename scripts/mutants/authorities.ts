@@ -60,7 +60,7 @@ const ENTRIES = [
   },
   {
     name: 'recovery-lost-at-restart',
-    file: 'node/chain/core/node.ts',
+    file: 'node/chain/core/replay.ts',
     find: 'chain.checkpoints.restore(block.signedHeader);',
     replace: '',
     why: 'a node refuses its own stored recovery block',
