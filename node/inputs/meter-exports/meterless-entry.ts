@@ -1,11 +1,12 @@
 /**
- * Finds the entries of `fileChoices` that release 0.12.0 printed at a solar stop. They have just two keys, a file pattern
- * and columns, so they reach every meter in those files, and lack a tariff that was empty when they were saved.
+ * Finds the entries of `fileChoices` that release 0.12.0 printed at a solar stop. They name files and the columns of one
+ * direction, so they reach every meter in those files, and lack a tariff that was empty when they were saved.
  */
+import type { FileChoice } from './choices.ts';
 import { isDraw, isSiblingPart } from './directions.ts';
 import type { Column, FilePart } from './file.ts';
 import { isZero } from './relations.ts';
-import { type Channel, isDrawn, type MeterlessEntry } from './series.ts';
+import { CHANNELS, type Channel, isDrawn, type MeterlessEntry } from './series.ts';
 
 const listNames = (columns: readonly Column[]): string[] => [...new Set(columns.map(({ name }) => name))];
 
@@ -25,13 +26,18 @@ function listUnturned(part: FilePart): Column[] {
   return restoreRoles(part, draws).filter(isDraw);
 }
 
+function namesBothDirections(entry: FileChoice): boolean {
+  const named = CHANNELS.filter((channel) => entry[`${channel}Column`] !== undefined);
+  return named.some(isDrawn) && !named.every(isDrawn);
+}
+
 /** The entry that gives `chosen` their channel, if their headings call them a draw. */
 function findEntry(part: FilePart, channel: Channel, chosen: readonly Column[]): MeterlessEntry | undefined {
   const key = `${channel}Column` as const;
   const entry = part.byName.findLast(
     (choice) => choice[key] !== undefined && choice[key] === part.options[key],
   );
-  if (entry === undefined || Object.keys(entry).length !== 2) return undefined;
+  if (entry === undefined || entry.meter !== undefined || namesBothDirections(entry)) return undefined;
 
   const headed = restoreRoles(part, chosen);
   if (headed.length === 0 || !headed.every(isDraw)) return undefined;
@@ -39,7 +45,8 @@ function findEntry(part: FilePart, channel: Channel, chosen: readonly Column[]):
   const columns = listNames(headed);
   const related = channel === 'export' ? listUnturned(part) : listSiblings(part, headed[0]!);
   const omitted = listNames(related).filter((name) => !columns.includes(name));
-  return { text: JSON.stringify(entry), channel, columns, omitted };
+  const hasOtherOptions = Object.keys(entry).some((own) => own !== 'files' && own !== key);
+  return { text: JSON.stringify(entry), hasOtherOptions, channel, columns, omitted };
 }
 
 /** A meter's own answer outranks such an entry, but does not bring back the columns that it omits. */

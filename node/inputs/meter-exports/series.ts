@@ -52,6 +52,8 @@ export interface Register {
 /** An entry of `fileChoices` that directs columns headed as a draw. It may be another meter's answer. */
 export interface MeterlessEntry {
   readonly text: string;
+  /** Whether it also sets an option such as the unit. */
+  readonly hasOtherOptions: boolean;
   readonly channel: Channel;
   readonly columns: readonly string[];
   /** The columns of the same flow that it does not name, such as another tariff. */

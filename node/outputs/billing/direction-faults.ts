@@ -81,6 +81,12 @@ const offerDirections = (flow: DirectedFlow, file: FileSeries): string =>
 const listEntries = (files: readonly FileSeries[]): MeterlessEntry[] =>
   files.flatMap(({ origin }) => origin!.meterlessEntry ?? []);
 
+/** Without an entry's other options, such as its time zone, the files would be misread. */
+const adviseDeletion = ({ text, hasOtherOptions, channel }: MeterlessEntry): string =>
+  hasOtherOptions
+    ? `delete only "${channel}Column" from ${text} in "fileChoices"`
+    : `delete ${text} from "fileChoices"`;
+
 /** The omitted columns would not be billed, or would be billed in the other direction. */
 export function describeOmittedColumns(flow: DirectedFlow): Fault | undefined {
   const { channel, byFile, span } = flow;
@@ -101,7 +107,7 @@ export function describeOmittedColumns(flow: DirectedFlow): Fault | undefined {
 
   return {
     problem: `an entry that names no meter reads ${named} as ${entry.channel}, ${rest}`,
-    remedy: `if every meter in those files ${claim}, add "layout":${JSON.stringify(origin.layout)} to that entry. Otherwise delete ${entry.text} from "fileChoices", and repeat the command`,
+    remedy: `if every meter in those files ${claim}, add "layout":${JSON.stringify(origin.layout)} to that entry. Otherwise ${adviseDeletion(entry)}, and repeat the command`,
   };
 }
 
@@ -113,7 +119,7 @@ export function describeMeterlessExport(flow: DirectedFlow): Fault | undefined {
 
   return {
     problem: `${listOf(entry.columns)} is read as the ${name} only because of an entry that names no meter`,
-    remedy: `delete ${entry.text} from "fileChoices", and repeat the command. If it chooses among several columns, rename its key to "importColumn" instead`,
+    remedy: `${adviseDeletion(entry)}, and repeat the command. If it chooses among several columns, rename "exportColumn" to "importColumn" instead`,
   };
 }
 

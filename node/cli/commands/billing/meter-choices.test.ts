@@ -204,6 +204,29 @@ describe('an entry for files that answered a solar stop', () => {
     expect(read({ meterChoices: [roof], fileChoices: [entry] }).stop).toContain('export of meter M1000001');
   });
 
+  it.each([{ unit: 'kWh' }, { timeZone: 'UTC', stamp: 'start' }])(
+    'stops also with %j, which stays',
+    (keys) => {
+      const { read } = startPair('Import (kWh)', [use], [sun]);
+      const { stop } = read({ fileChoices: [{ files, exportColumn: 'Import (kWh)', ...keys }] });
+      expect(stop).toContain('delete only "exportColumn" from {"files"');
+
+      const fileChoices = [{ files, ...keys }];
+      const [roof] = listEntries(read({ fileChoices }).stop);
+      expect(read({ fileChoices, meterChoices: [roof] })).toEqual(billed(USE_WH));
+    },
+  );
+
+  it('stops at an omitted tariff also with a unit, but not with a meter or both directions', () => {
+    const file = writeMeter('M1000001', `${TARIFFS},Einspeisung (kWh)`, [night, use, sun]);
+    const { read } = start({ 'all-a': file }, MEMBERS.slice(0, 1));
+    const readWith = (keys) => read({ fileChoices: [{ files, importColumn: 'Bezug HT (kWh)', ...keys }] });
+
+    expect(readWith({ unit: 'kWh' }).stop).toContain('Otherwise delete only "importColumn" from');
+    for (const keys of [{ meter: 'M1000001' }, { exportColumn: 'Einspeisung (kWh)' }])
+      expect(readWith(keys)).toEqual({ stop: '', energy: [[NIGHT_WH, SUN_WH]] });
+  });
+
   it.each([
     ['importColumn', 'Import (kWh)'],
     ['loadColumn', 'Load (kWh)'],
