@@ -127,16 +127,18 @@ it('uses a meter only for the days on which the member holds it', async () => {
   });
 });
 
+const sun = (hour) => [0.01, 0.04, 0.09, 0.13, 0.23, 0.23, 0.13, 0.09, 0.04, 0.01][hour - 7] ?? 0;
+const use = (hour) => [0.1, 0.15][hour % 2];
+
+function writeDays(member, heading, flow) {
+  const rows = [28, 29, 30].flatMap((day) =>
+    Array.from({ length: 24 }, (_, hour) => `${member},2027-11-${day} ${hour}:00,${flow(hour)}`),
+  );
+  writeFileSync(at(`${member}.csv`), [`meter,start,${heading} kWh`, ...rows].join('\n'));
+  return at(`${member}.csv`);
+}
+
 it('bills no energy in both directions, if a booked meter is turned round', async () => {
-  const sun = (hour) => [0.01, 0.04, 0.09, 0.13, 0.23, 0.23, 0.13, 0.09, 0.04, 0.01][hour - 7] ?? 0;
-  const use = (hour) => [0.1, 0.15][hour % 2];
-  const writeDays = (member, heading, flow) => {
-    const rows = [28, 29, 30].flatMap((day) =>
-      Array.from({ length: 24 }, (_, hour) => `${member},2027-11-${day} ${hour}:00,${flow(hour)}`),
-    );
-    writeFileSync(at(`${member}.csv`), [`meter,start,${heading} kWh`, ...rows].join('\n'));
-    return at(`${member}.csv`);
-  };
   const roof = writeDays('p-0000', 'export', sun);
   await book(roof, writeDays('p-0001', 'export', use));
   const invoiced = await close('2027-11');
@@ -145,6 +147,32 @@ it('bills no energy in both directions, if a booked meter is turned round', asyn
   for (const more of [[], ['--recalculate']]) {
     expect((await billing(0, 'reconcile', ...files, ...more, '--book')).err).toMatch(
       /error: .*import of p-0001 repeats the 9\.000 kWh that are booked as its export.*move billing\/final\/2027-11 away/s,
+    );
+  }
+
+  // 3 kWh from the roof and 6 from the grid, less 0.30 of the grant.
+  for (const home of [0, 1]) rmSync(at(`home${home}/billing/final/2027-11`), { recursive: true });
+  await book(...files, '--month=2027-11', '--recalculate', '--supersede');
+  expect(invoiced + (await close('2027-11', '--revise'))).toBeCloseTo(2.1);
+});
+
+it('bills no energy in both directions, if one booked phase is turned round', async () => {
+  const phases = (hour) => [[0.06, 0.1][hour % 2], [0.04, 0.05][hour % 2]];
+  const roof = writeDays('p-0000', 'export', sun);
+  await book(roof, writeDays('p-0001', 'import L1 kWh,export L2', phases));
+  const invoiced = await close('2027-11');
+
+  // A prosumer's import alone, as it was or slightly corrected.
+  for (const more of [0, 0.002]) {
+    const file = writeDays('p-0001', 'import', (hour) => (phases(hour)[0] + more).toFixed(3));
+    expect((await succeed(0, 'reconcile', roof, file, '--recalculate')).err).toContain('have no export');
+  }
+
+  // The second phase has 36 times 40 Wh and 36 times 50 Wh.
+  const files = [roof, writeDays('p-0001', 'import L1 kWh,import L2', phases)];
+  for (const more of [[], ['--recalculate']]) {
+    expect((await billing(0, 'reconcile', ...files, ...more, '--book')).err).toMatch(
+      /error: .*import of p-0001 repeats the 3\.240 kWh that are booked as its export/s,
     );
   }
 

@@ -199,9 +199,9 @@ function checkMonth(
   const errors = [
     ...guessed,
     ...describeVoided(reading.voided, settlement),
-    ...describeTurnedMeters(reading.meters, settled),
+    ...describeTurnedMeters(reading.meters, settlement),
   ];
-  const kept = isRecalculated ? listKeptDirections(reading.meters, settled) : [];
+  const kept = isRecalculated ? listKeptDirections(reading.meters, settlement) : [];
   const findings = [
     ...errors.map((text) => ({ text, isError: true })),
     ...implausible,

@@ -9,7 +9,8 @@ import { DAY_MS, HOUR_MS } from '../../../platform/util/time.ts';
 import { withKwh } from '../../reports/format.ts';
 import type { Official } from '../official-meters.ts';
 import { startOfStep } from './chain-month.ts';
-import type { SettledMonth } from './settle-month.ts';
+import { bookedRecord } from './settle-month.ts';
+import type { MonthSettlement } from './settlement.ts';
 
 /** A later download of the same meter may have corrected this much of its energy. */
 const MAX_CORRECTED_PERCENT = 5;
@@ -40,8 +41,11 @@ export function isRepeatedIn(kept: readonly number[], other: readonly number[], 
 }
 
 /** The energy that stays in the times that the files cover. */
-function listKeptFlows(meters: ReadonlyMap<string, Official>, { month, members }: SettledMonth) {
-  return members.flatMap(({ id, official }) => {
+function listKeptFlows(meters: ReadonlyMap<string, Official>, { settled, records }: MonthSettlement) {
+  const { month, members } = settled;
+  const booked = bookedRecord(month, records)?.official.members;
+
+  return members.flatMap(({ id, member, official }) => {
     const given = meters.get(id) ?? {};
     const rows = joinPeriods(Object.values(given.rows ?? {}).flat());
     const hasRows = (i: number) =>
@@ -54,16 +58,24 @@ function listKeptFlows(meters: ReadonlyMap<string, Official>, { month, members }
 
       const opposite = direction === 'import' ? 'export' : 'import';
       const other = kept.map((_, i) => (hasRows(i) ? (official[opposite]?.[i] ?? 0) : 0));
-      return { id, direction, opposite, keptWh, isTurned: isRepeatedIn(kept, other, month.period.stepMs) };
+
+      // If only some phases were turned, the other direction already held the rest.
+      const before = booked?.get(member)?.[opposite];
+      const increase = other.map((wh, i) => (hasRows(i) ? wh - (before?.[i] ?? 0) : 0));
+      const isTurned = [other, increase].some((flow) => isRepeatedIn(kept, flow, month.period.stepMs));
+      return { id, direction, opposite, keptWh, isTurned };
     });
   });
 }
 
 /** A meter whose direction was corrected would be billed in both. */
-export function describeTurnedMeters(meters: ReadonlyMap<string, Official>, settled: SettledMonth): string[] {
-  const { month } = settled.month.period;
+export function describeTurnedMeters(
+  meters: ReadonlyMap<string, Official>,
+  settlement: MonthSettlement,
+): string[] {
+  const { month } = settlement.settled.month.period;
 
-  return listKeptFlows(meters, settled)
+  return listKeptFlows(meters, settlement)
     .filter(({ isTurned }) => isTurned)
     .map(
       ({ id, direction, opposite, keptWh }) =>
@@ -72,10 +84,13 @@ export function describeTurnedMeters(meters: ReadonlyMap<string, Official>, sett
 }
 
 /** Warns of the booked energy that a recalculation does not take back. */
-export function listKeptDirections(meters: ReadonlyMap<string, Official>, settled: SettledMonth): string[] {
-  const { month } = settled.month.period;
+export function listKeptDirections(
+  meters: ReadonlyMap<string, Official>,
+  settlement: MonthSettlement,
+): string[] {
+  const { month } = settlement.settled.month.period;
 
-  return listKeptFlows(meters, settled)
+  return listKeptFlows(meters, settlement)
     .filter(({ isTurned }) => !isTurned)
     .map(
       ({ id, direction, keptWh }) =>
