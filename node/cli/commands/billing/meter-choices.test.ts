@@ -347,6 +347,23 @@ describe('a file with tariffs and phases', () => {
     expect(read({ fileChoices })).toEqual({ stop: '', energy: [[2 * USE_WH, 0]] });
   });
 
+  it("does not add a small submeter's tariff to the tariffs", () => {
+    const flows = [...tariffs, (hour) => use(hour) - 20, () => 20, (hour) => 10 + (hour % 3)];
+    const { read } = start({ flat: writeFlows(`${HEADINGS},Garage Bezug HT (kWh)`, ...flows) });
+
+    expect(read()).toEqual({ stop: '', energy: [[USE_WH, 0]] });
+  });
+
+  it('is asked about a garage that uses as much each day as the house', () => {
+    const headings = 'Meter,Villa Bezug HT (kWh),Villa Bezug NT (kWh),Garage Bezug L1 (kWh)';
+    const toCells = (hour) => ['M1000001', ...[...tariffs.map((flow) => flow(hour)), use(hour ^ 1)].map(kwh)];
+    const { read } = start({ flat: writeRows(headings, toCells, DAYS) }, [
+      { name: 'Flat', meter: 'M1000001' },
+    ]);
+
+    expect(read).toThrow('several columns could hold the import');
+  });
+
   it("is not asked about a submeter's phase", () => {
     const headings = 'Bezug HT (kWh),Bezug NT (kWh),Garage Bezug L1 (kWh)';
     const { read } = start({ flat: writeFlows(headings, ...tariffs, (hour) => 20 + (hour % 5)) });
