@@ -364,6 +364,63 @@ describe('a file with tariffs and phases', () => {
     expect(read).toThrow('several columns could hold the import');
   });
 
+  const choose = (importColumn) => ({ fileChoices: [{ files: 'e/flat.csv', importColumn }] });
+  const splitPhases = (flow) => [(hour) => flow(hour) - 20, () => 20];
+  const EITHER = expect.objectContaining({
+    remedy: expect.stringContaining('name either the tariffs or the phases'),
+  });
+  const OWNERS = 'Bezug HT (kWh),Bezug NT (kWh),Shelly Bezug L1 (kWh),Shelly Bezug L2 (kWh)';
+
+  it.each([
+    ['have 100 Wh more', HEADINGS, (hour) => use(hour) + 100, USE_WH + 4800],
+    ['have another owner', OWNERS, use, USE_WH],
+    ['have another owner, and are an hour late', OWNERS, (hour) => use((hour + 47) % 48), USE_WH],
+    [
+      'have another owner, and more at noon',
+      OWNERS,
+      (hour) => use(hour) + (hour % 24 === 12 ? 900 : 0),
+      USE_WH + 1800,
+    ],
+    ['are unnamed', 'Electricity T1 (kWh),Electricity T2 (kWh),Phase A (kWh),Phase B (kWh)', use, USE_WH],
+  ])('stops if chosen phases %s', (_, headings, flow, phasesWh) => {
+    const { read } = start({ flat: writeFlows(headings, ...tariffs, ...splitPhases(flow)) });
+    const names = headings.split(',');
+
+    expect(() => read(choose(names))).toThrow(EITHER);
+    expect(read(choose(names.slice(0, 2)))).toEqual({ stop: '', energy: [[USE_WH, 0]] });
+    expect(read(choose(names.slice(2)))).toEqual({ stop: '', energy: [[phasesWh, 0]] });
+  });
+
+  it('does not offer to add tariffs and phases', () => {
+    const { read } = start({ flat: writeFlows(HEADINGS, ...tariffs, use, night) });
+    expect(read).toThrow(EITHER);
+  });
+
+  it.each(['Garage Bezug L1 (kWh)', 'Garage Bezug (kWh)'])(
+    'counts both once, and adds a chosen %s',
+    (name) => {
+      const headings = `${HEADINGS},${name}`;
+      const { read } = start({ flat: writeFlows(headings, ...tariffs, ...splitPhases(use), night) });
+
+      expect(read(choose(headings.split(',')))).toEqual({ stop: '', energy: [[USE_WH + NIGHT_WH, 0]] });
+    },
+  );
+
+  it('adds chosen phases that follow the tariffs in time', () => {
+    const onDay = (day) => (flow) => (hour) => (Math.floor(hour / 24) === day ? flow(hour) : 0);
+    const flows = [...tariffs.map(onDay(0)), ...splitPhases(use).map(onDay(1))];
+    const { read } = start({ flat: writeFlows(HEADINGS, ...flows) });
+
+    expect(read(choose(HEADINGS.split(',')))).toEqual({ stop: '', energy: [[USE_WH, 0]] });
+  });
+
+  it('adds a chosen route to the tariffs', () => {
+    const headings = 'Bezug HT (kWh),Bezug NT (kWh),Grid to battery (kWh)';
+    const { read } = start({ flat: writeFlows(headings, ...tariffs, night) });
+
+    expect(read(choose(headings.split(',')))).toEqual({ stop: '', energy: [[USE_WH + NIGHT_WH, 0]] });
+  });
+
   it("is not asked about a submeter's phase", () => {
     const headings = 'Bezug HT (kWh),Bezug NT (kWh),Garage Bezug L1 (kWh)';
     const { read } = start({ flat: writeFlows(headings, ...tariffs, (hour) => 20 + (hour % 5)) });
