@@ -1,10 +1,20 @@
 /** Compares the tariffs in a file with its phases, interval by interval. Both may divide the same flow. */
 import { sumBy } from '../../platform/util/sums.ts';
+import { DAY_MS, HOUR_MS } from '../../platform/util/time.ts';
 import { isPart, isTariffPeriod } from './directions.ts';
 import type { Column, ProfileFile } from './file.ts';
 import { formOf, isZero } from './relations.ts';
-import { agree, MAX_DIGIT_WH, readSums } from './repetitions.ts';
-import { intervalsOf, measure, type Series } from './series.ts';
+import { agree, CATCH_UP_INTERVALS, MAX_DIGIT_WH, readSums } from './repetitions.ts';
+import {
+  intervalsOf,
+  joinPeriods,
+  measure,
+  overlaps,
+  type Period,
+  periodOf,
+  type Series,
+  totalWh,
+} from './series.ts';
 
 /** Columns with energy. Routes count as phases. */
 export interface Divisions {
@@ -15,6 +25,9 @@ export interface Divisions {
 /** Two devices may differ by some intervals in their clocks, and by some percent in their values. */
 const LAGS = [0, -1, 1, -2, 2];
 const MATCHING_PERCENT = 5;
+/** A solar home's tariffs may rest in daylight, while a phase draws what another feeds in. */
+const MAX_NETTED_MS = 20 * HOUR_MS;
+const MAX_LAG_MS = 2 * HOUR_MS;
 
 /** Undefined without both. */
 export function findDivisions(columns: readonly Column[]): Divisions | undefined {
@@ -78,4 +91,39 @@ export function mayBeOneFlow(file: ProfileFile, divisions: Divisions): boolean {
   const [byTariff, byPhase] = sums;
   const roundingWh = tariffs.length * findDigitWh(byTariff) + phases.length * findDigitWh(byPhase);
   return LAGS.some((lag) => matchMostly(byPhase, byTariff, lag, haveLikeDays ? roundingWh : 0));
+}
+
+/** The first time in which the tariffs lack much of a day that the phases have. A month's sums would hide it. */
+export function findTariffOutage(file: ProfileFile, { tariffs, phases }: Divisions): Period | undefined {
+  const sums = readSums(file, tariffs, phases);
+  if (sums === undefined) return undefined;
+
+  const [byTariff, byPhase] = sums;
+  const whole = periodOf(byPhase);
+  const meanIntervalMs = (whole.endMs - whole.startMs) / byPhase.wh.length;
+  const halfDayWh = (totalWh(byPhase) * DAY_MS) / (whole.endMs - whole.startMs) / 2;
+  const digitWh = findDigitWh(byTariff);
+  const areRegisters = tariffs.every((column) => formOf(file, column) === 'register');
+
+  function isOutage({ startMs, endMs }: Period): boolean {
+    const lackingWh = measure(byPhase, startMs, endMs).wh;
+    if (endMs - startMs < MAX_NETTED_MS && lackingWh < halfDayWh) return false;
+
+    // A register may be late and a digit behind. A value per interval may lose half a digit each time.
+    const roundedIntervals = areRegisters ? 0 : (endMs - startMs) / meanIntervalMs;
+    const roundingWh = digitWh * (tariffs.length + roundedIntervals / 2);
+    const inner = { fromMs: startMs + MAX_LAG_MS, toMs: endMs - MAX_LAG_MS };
+    if (inner.toMs <= inner.fromMs || measure(byPhase, inner.fromMs, inner.toMs).wh <= roundingWh)
+      return false;
+
+    // Tariffs that catch up afterwards have lost nothing.
+    const untilMs = endMs + CATCH_UP_INTERVALS * meanIntervalMs;
+    const caughtUpWh = measure(byTariff, endMs, untilMs).wh - measure(byPhase, endMs, untilMs).wh;
+    return 2 * caughtUpWh < lackingWh;
+  }
+
+  // Before the tariffs' first value and after their last, there is a gap, which billing reports.
+  const isIdle = (own: Period) =>
+    overlaps(own, periodOf(byTariff)) && measure(byTariff, own.startMs, own.endMs).wh === 0;
+  return joinPeriods(intervalsOf(byPhase).filter(isIdle)).find(isOutage);
 }

@@ -1,0 +1,80 @@
+/** A month of tariffs beside complete phases, in which one day is less than their tolerance. */
+import { expect, it } from 'vitest';
+import {
+  choose,
+  closesWith,
+  isIn,
+  JUNE,
+  kwh,
+  listReadings,
+  startJune,
+  TRUE_WH,
+  use,
+  writeRows,
+} from './testing/flat.ts';
+
+const NAMES = ['Bezug HT (kWh)', 'Bezug NT (kWh)', 'Bezug L1 (kWh)', 'Bezug L2 (kWh)'];
+const DAY = [240, 264];
+
+const isLow = (hour) => hour % 24 < 6;
+const splitTariffs = (flow) => (hour) => (isLow(hour) ? [0, flow(hour)] : [flow(hour), 0]).map(kwh);
+const splitPhases = (wh) => [wh - Math.min(wh, 20), Math.min(wh, 20)].map(kwh);
+const write = (toTariffs, flow = use) =>
+  writeRows(NAMES.join(), (hour) => [...toTariffs(hour), ...splitPhases(flow(hour))]);
+const during = (hours, wh) => (hour) => (isIn(hour, hours) ? wh : use(hour));
+
+it.each([
+  ['are zero', splitTariffs(during(DAY, 0))],
+  ['are empty', (hour) => (isIn(hour, DAY) ? ['', ''] : splitTariffs(use)(hour))],
+  ['lack the high one', splitTariffs(during([246, 264], 0))],
+  ['are zero at the end', splitTariffs(during([696, JUNE], 0))],
+])('asks for the phases if the tariffs %s for a day', (_, toTariffs) => {
+  const file = write(toTariffs);
+  for (const keys of [{}, choose({ importColumn: NAMES })])
+    expect(startJune(file, {}, keys).read).toThrow(/only the phases have energy from 2026-06-(11|30)T/);
+
+  const { read } = startJune(file, {}, choose({ importColumn: NAMES.slice(2) }));
+  expect(read()).toMatchObject(closesWith(TRUE_WH));
+});
+
+it('reports an hour without rows for the tariffs as a gap, and does not add the phases', () => {
+  const rows = NAMES.flatMap((name, i) => {
+    const toCells = (hour) => [
+      name.replace(' (kWh)', ''),
+      [...splitTariffs(use)(hour), ...splitPhases(use(hour))][i],
+    ];
+    const own = writeRows('', toCells).split('\n').slice(1);
+    return i < 2 ? own.toSpliced(242, 1) : own;
+  });
+  const { wh, stop } = startJune(['Start,Register,Value (kWh)', ...rows].join('\n')).read();
+
+  expect(wh).toBe(TRUE_WH - 200);
+  expect(stop).not.toBe('');
+});
+
+/** The eleventh day uses 24 times 200 Wh, and 120 times 40 Wh. */
+const WITHOUT_DAY_WH = TRUE_WH - 9600;
+
+it.each([
+  ['round an idle day to zero', during(DAY, 0), during(DAY, 4), WITHOUT_DAY_WH],
+  ['resume an hour late', during(DAY, 0), during([239, 263], 0), WITHOUT_DAY_WH],
+  ['net the phases in daylight', during([246, 260], 0), during([246, 260], 60), TRUE_WH - 5640],
+])('keeps the tariffs if they only %s', (_, tariffs, phases, wh) => {
+  expect(startJune(write(splitTariffs(tariffs), phases)).read()).toMatchObject(closesWith(wh));
+});
+
+it('keeps registers of whole kWh that stand still on a quiet day', () => {
+  const flow = during(DAY, 30);
+  const [high, low] = [false, true].map((own) =>
+    listReadings((hour) => (isLow(hour) === own ? flow(hour) : 0)),
+  );
+  const phases = [listReadings((hour) => flow(hour) - 20), listReadings(() => 20)];
+  const toCells = (hour) => [
+    ...[high, low].map((readings) => Math.floor(readings[hour] / 1000)),
+    ...phases.map((readings) => kwh(readings[hour])),
+  ];
+  const headings = NAMES.map((name) => `Zählerstand ${name}`).join();
+  const { wh, stop } = startJune(writeRows(headings, toCells, [0, JUNE + 1])).read();
+
+  expect({ wh, stop }).toEqual(closesWith(278_000));
+});
