@@ -182,6 +182,21 @@ it('bills no energy in both directions, if one booked phase is turned round', as
   expect(invoiced + (await close('2027-11', '--revise'))).toBeCloseTo(2.1);
 });
 
+it('stops if a turned phase was booked together with true export', async () => {
+  const roof = writeDays('p-0000', 'export', sun);
+  const mixed = (hour) => [use(hour), (0.04 + sun(hour)).toFixed(3)];
+  await book(roof, writeDays('p-0001', 'import kWh,export', mixed));
+
+  // The export has 72 times 40 Wh of the phase, and 1 kWh a day of the sun.
+  const turned = writeDays('p-0001', 'import', (hour) => (use(hour) + 0.04).toFixed(3));
+  expect((await billing(0, 'reconcile', roof, turned, '--book')).err).toMatch(
+    /error: .*import of p-0001 repeats some of the 5\.880 kWh that are booked as its export/s,
+  );
+
+  const both = (hour) => [(use(hour) + 0.04).toFixed(3), sun(hour)];
+  await succeed(0, 'reconcile', roof, writeDays('p-0001', 'import kWh,export', both));
+});
+
 it("executes a month's blocks once, and again if the cache is damaged or of another branch", async () => {
   const calls = vi.spyOn(nodes[0]!.callers, 'call');
   const executions = () => calls.mock.calls.filter(([method]) => method === 'billing_getSteps').length;

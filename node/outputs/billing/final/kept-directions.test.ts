@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isRepeatedIn } from './kept-directions.ts';
+import { hasGrownByPartOf, isRepeatedIn } from './kept-directions.ts';
 
 const QUARTER_MS = 900_000;
 
@@ -35,4 +35,15 @@ it.each([
   ['six percent more', () => 100, () => 106],
 ])('takes %s for another flow', (_, kept, other) => {
   expect(isRepeatedIn(listSteps(kept), listSteps(other), QUARTER_MS)).toBe(false);
+});
+
+it.each([
+  ['a phase that the export holds', 40, 40, true],
+  ['a correction of 4 %', 40, 4, false],
+  ['energy at night, which the export lacks', 0, 40, false],
+])('judges an import that has grown by %s', (_, phaseWh, grownWh, expected) => {
+  const kept = listSteps((step) => phaseWh + (isDaytime(step) ? 900 : 0));
+  const [other, increase] = [96 + grownWh, grownWh].map((wh) => listSteps(() => wh));
+
+  expect(hasGrownByPartOf(kept, other, increase, QUARTER_MS)).toBe(expected);
 });

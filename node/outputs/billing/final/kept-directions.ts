@@ -40,6 +40,22 @@ export function isRepeatedIn(kept: readonly number[], other: readonly number[], 
   });
 }
 
+/** Whether `other` grew by more than a correction, and in each hour by no more than `kept` holds. */
+export function hasGrownByPartOf(
+  kept: readonly number[],
+  other: readonly number[],
+  increase: readonly number[],
+  stepMs: number,
+): boolean {
+  const grownWh = sum(increase);
+  if (100 * grownWh <= MAX_CORRECTED_PERCENT * sum(other)) return false;
+
+  const hours = Map.groupBy(kept.keys(), (i) => Math.floor((i * stepMs) / HOUR_MS));
+  const findExcess = (steps: number[]) => sumBy(steps, (i) => increase[i]! - kept[i]!);
+  const excessWh = sumBy([...hours.values()], (steps) => Math.max(0, findExcess(steps)));
+  return 100 * excessWh <= MAX_CORRECTED_PERCENT * grownWh;
+}
+
 /** The energy that stays in the times that the files cover. */
 function listKeptFlows(meters: ReadonlyMap<string, Official>, { settled, records }: MonthSettlement) {
   const { month, members } = settled;
@@ -62,8 +78,13 @@ function listKeptFlows(meters: ReadonlyMap<string, Official>, { settled, records
       // If only some phases were turned, the other direction already held the rest.
       const before = booked?.get(member)?.[opposite];
       const increase = other.map((wh, i) => (hasRows(i) ? wh - (before?.[i] ?? 0) : 0));
-      const isTurned = [other, increase].some((flow) => isRepeatedIn(kept, flow, month.period.stepMs));
-      return { id, direction, opposite, keptWh, isTurned };
+      const { stepMs } = month.period;
+      const isTurned = [other, increase].some((flow) => isRepeatedIn(kept, flow, stepMs));
+
+      // The kept direction may hold true energy beside the turned phase. Filling a gap turns nothing.
+      const regrown = increase.map((wh, i) => (typeof before?.[i] === 'number' ? wh : 0));
+      const isPartlyTurned = !isTurned && hasGrownByPartOf(kept, other, regrown, stepMs);
+      return { id, direction, opposite, keptWh, isTurned: isTurned || isPartlyTurned, isPartlyTurned };
     });
   });
 }
@@ -78,8 +99,8 @@ export function describeTurnedMeters(
   return listKeptFlows(meters, settlement)
     .filter(({ isTurned }) => isTurned)
     .map(
-      ({ id, direction, opposite, keptWh }) =>
-        `the ${opposite} of ${id} repeats the ${withKwh(keptWh)} that are booked as its ${direction} in ${month}, so they would count twice. If both directions are right, give their files together. If only the ${opposite} is, each signer must ${adviseFreshStart(month)}`,
+      ({ id, direction, opposite, keptWh, isPartlyTurned }) =>
+        `the ${opposite} of ${id} repeats ${isPartlyTurned ? 'some of ' : ''}the ${withKwh(keptWh)} that are booked as its ${direction} in ${month}, so they would count twice. If both directions are right, give their files together. If only the ${opposite} is, each signer must ${adviseFreshStart(month)}`,
     );
 }
 
