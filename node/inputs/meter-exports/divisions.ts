@@ -1,10 +1,11 @@
 /** Compares the tariffs in a file with its phases, interval by interval. Both may divide the same flow. */
 import { sumBy } from '../../platform/util/sums.ts';
 import { DAY_MS, HOUR_MS } from '../../platform/util/time.ts';
-import { isPart, isTariffPeriod } from './directions.ts';
+import { isNightHour, localClock, timeOfDay } from './daylight.ts';
+import { isDraw, isFeed, isPart, isTariffPeriod } from './directions.ts';
 import type { Column, ProfileFile } from './file.ts';
 import { formOf, isZero } from './relations.ts';
-import { agree, CATCH_UP_INTERVALS, MAX_DIGIT_WH, readSums } from './repetitions.ts';
+import { agree, CATCH_UP_INTERVALS, MAX_DIGIT_WH, readSum, readSums } from './repetitions.ts';
 import {
   intervalsOf,
   joinPeriods,
@@ -25,9 +26,8 @@ export interface Divisions {
 /** Two devices may differ by some intervals in their clocks, and by some percent in their values. */
 const LAGS = [0, -1, 1, -2, 2];
 const MATCHING_PERCENT = 5;
-/** A solar home's tariffs may rest in daylight, while a phase draws what another feeds in. */
-const MAX_NETTED_MS = 20 * HOUR_MS;
-const MAX_LAG_MS = 2 * HOUR_MS;
+/** Netting shows on at least this many days. */
+const MIN_NETTED_DAYS = 3;
 
 /** Undefined without both. */
 export function findDivisions(columns: readonly Column[]): Divisions | undefined {
@@ -93,7 +93,25 @@ export function mayBeOneFlow(file: ProfileFile, divisions: Divisions): boolean {
   return LAGS.some((lag) => matchMostly(byPhase, byTariff, lag, haveLikeDays ? roundingWh : 0));
 }
 
-/** The first time in which the tariffs lack much of a day that the phases have. A month's sums would hide it. */
+function isInDaylight({ startMs, endMs }: Period, local: (utcMs: number) => number): boolean {
+  for (let atMs = startMs; atMs < endMs; atMs += HOUR_MS)
+    if (isNightHour(timeOfDay(local(atMs)) / HOUR_MS)) return false;
+  return true;
+}
+
+/** Whether the meter of `phases` has energy in the other direction during a period. */
+function flowsBack(file: ProfileFile, phases: readonly Column[], { startMs, endMs }: Period): boolean {
+  const own = file.columns[phases[0]!.index]!;
+  const opposite = file.columns.filter(
+    (column) => column.meter === own.meter && (isFeed(own) ? isDraw(column) : isFeed(column)),
+  );
+  return opposite.some((column) => {
+    const series = readSum(file, [column], own.unit);
+    return series !== undefined && measure(series, startMs, endMs).wh > 0;
+  });
+}
+
+/** The first time in which the tariffs lack energy that the phases have. A month's sums would hide it. */
 export function findTariffOutage(file: ProfileFile, { tariffs, phases }: Divisions): Period | undefined {
   const sums = readSums(file, tariffs, phases);
   if (sums === undefined) return undefined;
@@ -105,16 +123,16 @@ export function findTariffOutage(file: ProfileFile, { tariffs, phases }: Divisio
   const digitWh = findDigitWh(byTariff);
   const areRegisters = tariffs.every((column) => formOf(file, column) === 'register');
 
-  function isOutage({ startMs, endMs }: Period): boolean {
+  function lacksEnergy({ startMs, endMs }: Period): boolean {
+    // Billing reports a short gap, and can estimate it.
     const lackingWh = measure(byPhase, startMs, endMs).wh;
-    if (endMs - startMs < MAX_NETTED_MS && lackingWh < halfDayWh) return false;
+    if (measure(byTariff, startMs, endMs).coveredMs === 0 && lackingWh < halfDayWh) return false;
 
-    // A register may be late and a digit behind. A value per interval may lose half a digit each time.
+    // A clock may be late, and a register a digit behind. A value per interval may lose half a digit each time.
     const roundedIntervals = areRegisters ? 0 : (endMs - startMs) / meanIntervalMs;
     const roundingWh = digitWh * (tariffs.length + roundedIntervals / 2);
-    const inner = { fromMs: startMs + MAX_LAG_MS, toMs: endMs - MAX_LAG_MS };
-    if (inner.toMs <= inner.fromMs || measure(byPhase, inner.fromMs, inner.toMs).wh <= roundingWh)
-      return false;
+    const isRounding = (lagMs: number) => measure(byPhase, startMs + lagMs, endMs + lagMs).wh <= roundingWh;
+    if (endMs - startMs < HOUR_MS || LAGS.some((lag) => isRounding(lag * HOUR_MS))) return false;
 
     // Tariffs that catch up afterwards have lost nothing.
     const untilMs = endMs + CATCH_UP_INTERVALS * meanIntervalMs;
@@ -125,5 +143,15 @@ export function findTariffOutage(file: ProfileFile, { tariffs, phases }: Divisio
   // Before the tariffs' first value and after their last, there is a gap, which billing reports.
   const isIdle = (own: Period) =>
     overlaps(own, periodOf(byTariff)) && measure(byTariff, own.startMs, own.endMs).wh === 0;
-  return joinPeriods(intervalsOf(byPhase).filter(isIdle)).find(isOutage);
+  const lacking = joinPeriods(intervalsOf(byPhase).filter(isIdle)).filter(lacksEnergy);
+
+  // A solar home's tariffs rest on sunny days, while a phase draws what another feeds in.
+  const local = localClock(file.localZone);
+  const sunny = lacking.filter(
+    (own) => isInDaylight(own, local) && measure(byPhase, own.startMs, own.endMs).wh < halfDayWh,
+  );
+  const days = new Set(sunny.map(({ startMs }) => Math.floor(local(startMs) / DAY_MS)));
+  const isNetted = (own: Period) =>
+    sunny.includes(own) && (days.size >= MIN_NETTED_DAYS || flowsBack(file, phases, own));
+  return lacking.find((own) => !isNetted(own));
 }

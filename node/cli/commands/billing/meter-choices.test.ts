@@ -391,6 +391,28 @@ describe('a file with tariffs and phases', () => {
     expect(read(choose(names.slice(2)))).toEqual({ stop: '', energy: [[phasesWh, 0]] });
   });
 
+  it('adds another flow once its headings name no phase, as the message says', () => {
+    const flows = [...tariffs, ...splitPhases(use)];
+    const { read, write } = start({ flat: writeFlows(OWNERS, ...flows) });
+    expect(() => read(choose(OWNERS.split(',')))).toThrow(
+      expect.objectContaining({ remedy: expect.stringContaining('"Garage 1 (kWh)"') }),
+    );
+
+    const headings = 'Bezug HT (kWh),Bezug NT (kWh),Garage 1 (kWh),Garage 2 (kWh)';
+    write('e/flat.csv', writeFlows(headings, ...flows));
+    expect(read(choose(headings.split(',')))).toEqual({ stop: '', energy: [[2 * USE_WH, 0]] });
+  });
+
+  it('prefers tariffs that name their device to plain phases with 1 % more', () => {
+    const headings =
+      'P1 meter import tariff 1 (kWh),P1 meter import tariff 2 (kWh),Import L1 (kWh),Import L2 (kWh)';
+    const { read } = start({
+      flat: writeFlows(headings, ...tariffs, ...splitPhases((hour) => use(hour) + 4)),
+    });
+
+    expect(read()).toEqual({ stop: '', energy: [[USE_WH, 0]] });
+  });
+
   it('does not offer to add tariffs and phases', () => {
     const { read } = start({ flat: writeFlows(HEADINGS, ...tariffs, use, night) });
     expect(read).toThrow(EITHER);

@@ -27,8 +27,10 @@ it.each([
   ['are zero', splitTariffs(during(DAY, 0))],
   ['are empty', (hour) => (isIn(hour, DAY) ? ['', ''] : splitTariffs(use)(hour))],
   ['lack the high one', splitTariffs(during([246, 264], 0))],
+  ['are zero at night', splitTariffs(during([240, 243], 0))],
+  ['are zero in the morning', splitTariffs(during([249, 252], 0))],
   ['are zero at the end', splitTariffs(during([696, JUNE], 0))],
-])('asks for the phases if the tariffs %s for a day', (_, toTariffs) => {
+])('asks for the phases if the tariffs %s', (_, toTariffs) => {
   const file = write(toTariffs);
   for (const keys of [{}, choose({ importColumn: NAMES })])
     expect(startJune(file, {}, keys).read).toThrow(/only the phases have energy from 2026-06-(11|30)T/);
@@ -52,15 +54,38 @@ it('reports an hour without rows for the tariffs as a gap, and does not add the 
   expect(stop).not.toBe('');
 });
 
+it('reports two hours of empty tariffs as a gap', () => {
+  const file = write((hour) => (isIn(hour, [240, 242]) ? ['', ''] : splitTariffs(use)(hour)));
+  const { wh, stop } = startJune(file).read();
+
+  // These hours use 320 and 480 Wh.
+  expect(wh).toBe(TRUE_WH - 800);
+  expect(stop).toContain('2026-06-11 00:00');
+});
+
 /** The eleventh day uses 24 times 200 Wh, and 120 times 40 Wh. */
 const WITHOUT_DAY_WH = TRUE_WH - 9600;
+/** These hours use 360, 200 and 560 Wh. */
+const atNoon = (wh) => (hour) => ([12, 33, 60].includes(hour) ? wh : use(hour));
 
 it.each([
   ['round an idle day to zero', during(DAY, 0), during(DAY, 4), WITHOUT_DAY_WH],
   ['resume an hour late', during(DAY, 0), during([239, 263], 0), WITHOUT_DAY_WH],
-  ['net the phases in daylight', during([246, 260], 0), during([246, 260], 60), TRUE_WH - 5640],
+  ['net the phases at noon on three days', atNoon(0), atNoon(60), TRUE_WH - 1120],
 ])('keeps the tariffs if they only %s', (_, tariffs, phases, wh) => {
   expect(startJune(write(splitTariffs(tariffs), phases)).read()).toMatchObject(closesWith(wh));
+});
+
+it('keeps the tariffs on the only day on which a phase feeds in', () => {
+  const SUNNY = [246, 260];
+  const toCells = (hour) => [
+    ...splitTariffs(during(SUNNY, 0))(hour),
+    ...splitPhases(during(SUNNY, 60)(hour)),
+    kwh(isIn(hour, SUNNY) ? 500 : 0),
+  ];
+  const { read } = startJune(writeRows(`${NAMES},Einspeisung L3 (kWh)`, toCells));
+
+  expect(read()).toMatchObject(closesWith(TRUE_WH - 5640));
 });
 
 it('keeps registers of whole kWh that stand still on a quiet day', () => {
