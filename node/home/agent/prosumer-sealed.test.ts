@@ -131,6 +131,38 @@ it('waits for a block that can hold the price after a gap, but not for oracles t
   expect(decidesAt(fromMs, [])).toBe(true);
 });
 
+describe('after a gap and a quick block, a prosumer that needs the price', () => {
+  const { fromMs, untilMs } = orderWindow(OPEN, STEP);
+  const at = (share) => fromMs + share * (untilMs - fromMs);
+
+  /** Takes tips as the market clock, the time and whether the step is reported. Gives each tip's orders and decisions. */
+  function follow(...tips) {
+    const agent = prosumerOf(OPEN);
+
+    return tips.map(([clockMs, nowMs, isReported]) => {
+      const tip = tipAt(clockMs);
+      const references = new Map([STEP - 1, ...(isReported ? [STEP] : [])].map((step) => [step, 100_000]));
+      const effects = agent.step({ ...tip, nowMs, view: { ...tip.view, isNetted: () => true, references } });
+      return [sentOf(effects).length, agent.decisions().filter(({ step }) => step === STEP).length];
+    });
+  }
+
+  const opening = [at(0.07), at(0.68), false];
+  const quick = [at(0.66), at(0.69), false];
+
+  it('orders once the reports are in a block', () => {
+    expect(follow(opening, quick, [at(0.68), at(0.74), true]).at(-1)).toEqual([1, 1]);
+  });
+
+  it('plans without them once they have had time to arrive', () => {
+    expect(follow(opening, quick, [at(0.68), at(0.82), false]).at(-1)).toEqual([0, 1]);
+  });
+
+  it('plans at once if the next block may close the window', () => {
+    expect(follow([at(0.07), at(0.99), false], [at(0.98), at(1), false]).at(-1)).toEqual([0, 1]);
+  });
+});
+
 describe('a prosumer that has restarted', () => {
   const { fromMs, untilMs } = orderWindow(OPEN, STEP);
   const decideMs = fromMs + (untilMs - fromMs) / 4;

@@ -32,6 +32,7 @@ import type { Withheld } from './negotiation/interface.ts';
 import { createOutlook, type ObservedMarket, type Outlook, type OutlookOptions } from './outlook.ts';
 import type { Dispatcher } from './planning.ts';
 import { describeBan } from './reasons.ts';
+import { createReportWait } from './report-wait.ts';
 import type { SizingName } from './sizing.ts';
 import { createTrader, type Trader, type TraderOptions } from './trader.ts';
 import type { PastStep } from './warm-up.ts';
@@ -79,14 +80,13 @@ interface Prosumer {
   readonly community: CommunityForecast;
   readonly trader: Trader;
   readonly bargaining: ReturnType<typeof createBargaining> | null;
+  readonly awaitsReports: ReturnType<typeof createReportWait>;
   readonly decisions: Decision[];
   readonly open: Map<number, OpenDecision>;
   /** The steps of the previous agent's handover. */
   readonly inherited: ReadonlyMap<number, HandedStep>;
   isResumed: boolean;
   decidedUntil: number;
-  /** The latest step that was decided with a reported price. */
-  reportedStep: number | null;
   view: MarketView | null;
   /** Gives prices until there is a `view`. Nothing is decided or negotiated on it. */
   earlyView: MarketView | null;
@@ -134,12 +134,12 @@ export function createProsumer(options: ProsumerOptions): Agent {
     community,
     trader,
     bargaining: negotiation === null ? null : createBargaining({ ...negotiation, ...own, rng }),
+    awaitsReports: createReportWait(genesis),
     decisions: handed.map(({ decision }) => decision),
     open: new Map(),
     inherited: new Map(handed.map((each) => [each.decision.step, each])),
     isResumed: options.handover === undefined,
     decidedUntil: 0,
-    reportedStep: null,
     view: null,
     earlyView: null,
   };
@@ -304,12 +304,7 @@ function decide(prosumer: Prosumer, view: MarketView, nowMs: number): void {
     const { fromMs, untilMs } = sendWindow(genesis, step);
     const decideAtMs = findDecisionMs({ fromMs, untilMs });
     if (nowMs < decideAtMs && view.clockMs < decideAtMs) break;
-
-    // Wait up to half of the window for the step's oracle reports. While oracles are reporting, that is measured on the
-    // market clock: after a gap between blocks, they have had no block to report in.
-    const waitedUntilMs = prosumer.reportedStep === step - 1 ? view.clockMs : nowMs;
-    if (view.references.has(step)) prosumer.reportedStep = step;
-    else if (waitedUntilMs < fromMs + (untilMs - fromMs) / 2) break;
+    if (prosumer.awaitsReports(step, view, nowMs)) break;
 
     prosumer.decidedUntil = step + 1;
     const decision = prosumer.trader.decide(step, view);

@@ -1,6 +1,6 @@
 /** Decides a member's order and limit for a step. Nodes and market-only studies share this code. */
 
-import { followsWholesale, isInverted } from '../../chain/market/tariff.ts';
+import { isInverted } from '../../chain/market/tariff.ts';
 import { calendarMs, connectionLimitWh } from '../../chain/market/windows.ts';
 import { localClock } from '../../chain/protocol/locale.ts';
 import type { Rng } from '../../platform/util/rng.ts';
@@ -12,6 +12,7 @@ import { type Decision, type MarketView, MIN_ORDER_WH } from './interface.ts';
 import { createOrderSizing } from './order-sizing.ts';
 import type { PricingStrategy } from './pricing.ts';
 import { describeBalance, describeBan, describeBatteryOffer, describeImbalance } from './reasons.ts';
+import { needsReportedPrice } from './report-wait.ts';
 import type { SizingName } from './sizing.ts';
 import { type SteeredStep, steerStep } from './steering.ts';
 import { type PastStep, warmUp } from './warm-up.ts';
@@ -92,7 +93,7 @@ export function createTrader(options: TraderOptions): Trader {
 
     // A limit based on an older wholesale price can lie outside this step's spread; the pool never does.
     const isPriceLate = reportedStep < step && step - reportedStep <= MAX_LATE_STEPS;
-    if (isPriceLate && view.isNetted(step) && followsWholesale(view.policy.tariff)) {
+    if (isPriceLate && needsReportedPrice(view, step)) {
       return noOrder(`the wholesale price is not reported yet, so ${leftWh} Wh are left to netting`);
     }
 
