@@ -69,7 +69,11 @@ const SHORT_RUN_FLAGS = ['--initial-old-space-size=512', '--no-flush-bytecode', 
 
 /** The projects of `npm test`. The console writes straight to the standard streams, where stray output is noticed. */
 const FAST = {
-  setupFiles: ['scripts/testing/no-output.ts', 'scripts/testing/own-folders.ts'],
+  setupFiles: [
+    'scripts/testing/no-output.ts',
+    'scripts/testing/own-folders.ts',
+    'scripts/testing/own-timers.ts',
+  ],
   disableConsoleIntercept: true,
 };
 
