@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { isPacedByLauncher } from '../../platform/time/launcher-link.ts';
 import { main } from './daemon.ts';
-import { startNode } from './node.ts';
+import { startWatchedNode } from './watched-node.ts';
 
-vi.mock('./node.ts', () => ({ startNode: vi.fn(async () => ({})) }));
+vi.mock('./watched-node.ts', () => ({ startWatchedNode: vi.fn(async () => ({})) }));
 vi.mock('./single-process.ts', () => ({}));
 vi.mock('./terminal.ts');
 vi.mock('../../platform/time/launcher-link.ts');
@@ -45,7 +45,7 @@ it("refuses to start a paced testnet's node in real time", async () => {
   expect(printed).toMatch(/^error: n03 belongs to a paced testnet/);
   expect(printed).toContain(`wattmesh testnet up --dir ${dir}\n`);
   expect(process.exit).toHaveBeenCalledWith(1);
-  expect(startNode).not.toHaveBeenCalled();
+  expect(startWatchedNode).not.toHaveBeenCalled();
 });
 
 it('starts it for its supervisor', async () => {
@@ -53,7 +53,7 @@ it('starts it for its supervisor', async () => {
   vi.mocked(isPacedByLauncher).mockReturnValue(true);
 
   expect(await startDaemon()).toBe('');
-  expect(startNode).toHaveBeenCalledOnce();
+  expect(startWatchedNode).toHaveBeenCalledOnce();
 });
 
 it("refuses a saved testnet's node, even for a supervisor", async () => {
@@ -61,10 +61,10 @@ it("refuses a saved testnet's node, even for a supervisor", async () => {
   vi.mocked(isPacedByLauncher).mockReturnValue(true);
 
   expect(await startDaemon()).toContain(`wattmesh testnet up --from ${dir}\n`);
-  expect(startNode).not.toHaveBeenCalled();
+  expect(startWatchedNode).not.toHaveBeenCalled();
 });
 
 it('starts the node of a testnet in real time', async () => {
   expect(await startDaemon()).toBe('');
-  expect(startNode).toHaveBeenCalledOnce();
+  expect(startWatchedNode).toHaveBeenCalledOnce();
 });
