@@ -56,6 +56,7 @@ const PATIENT = { testTimeout: 600_000, hookTimeout: 600_000 };
  */
 const SHARED_MODULES = {
   isolate: false,
+  setupFiles: ['scripts/testing/own-state.ts'],
   execArgv: [
     '--min-semi-space-size=32',
     '--max-semi-space-size=64',
@@ -69,11 +70,7 @@ const SHORT_RUN_FLAGS = ['--initial-old-space-size=512', '--no-flush-bytecode', 
 
 /** The projects of `npm test`. The console writes straight to the standard streams, where stray output is noticed. */
 const FAST = {
-  setupFiles: [
-    'scripts/testing/no-output.ts',
-    'scripts/testing/own-folders.ts',
-    'scripts/testing/own-timers.ts',
-  ],
+  setupFiles: ['scripts/testing/no-output.ts', 'scripts/testing/own-folders.ts'],
   disableConsoleIntercept: true,
 };
 
@@ -88,6 +85,7 @@ const PROJECTS = [
     exclude: without('.{isolated,slow,e2e,chaos}'),
     ...SHARED_MODULES,
     ...FAST,
+    setupFiles: [...SHARED_MODULES.setupFiles, ...FAST.setupFiles],
     execArgv: [...SHARED_MODULES.execArgv, ...SHORT_RUN_FLAGS],
   },
   { name: 'unit-isolated', include: withSuffix('.isolated'), ...FAST },
