@@ -1,4 +1,4 @@
-/** A month of tariffs beside complete phases, in which one day is less than their tolerance. */
+/** A month of one flow in two forms, in which one day is less than their tolerance. */
 import { expect, it } from 'vitest';
 import {
   choose,
@@ -37,6 +37,44 @@ it.each([
 
   const { read } = startJune(file, {}, choose({ importColumn: NAMES.slice(2) }));
   expect(read()).toMatchObject(closesWith(TRUE_WH));
+});
+
+const FORMS = {
+  whole: [['Bezug (kWh)'], (flow) => (hour) => [kwh(flow(hour))]],
+  tariffs: [NAMES.slice(0, 2), splitTariffs],
+  phases: [NAMES.slice(2), (flow) => (hour) => splitPhases(flow(hour))],
+  power: [['Bezug (W)'], (flow) => (hour) => [flow(hour)]],
+  'unnamed power': [['Leistung (W)'], (flow) => (hour) => [flow(hour)]],
+  'power by phase': [['Bezug L1 (W)', 'Bezug L2 (W)'], (flow) => (hour) => [flow(hour) - 20, 20]],
+};
+
+it.each([
+  ['whole', 'tariffs'],
+  ['whole', 'phases'],
+  ['whole', 'power'],
+  ['whole', 'unnamed power'],
+  ['tariffs', 'power'],
+  ['tariffs', 'power by phase'],
+  ['phases', 'power'],
+])('asks if there are zeros in the %s, but not in the %s', (counted, other) => {
+  const [[names, toCounted], [otherNames, toOther]] = [FORMS[counted], FORMS[other]];
+  const writeZeros = (hours) =>
+    writeRows([names, otherNames].join(), (hour) => [toCounted(during(hours, 0))(hour), toOther(use)(hour)]);
+
+  expect(startJune(writeZeros([0, 0])).read()).toMatchObject(closesWith(TRUE_WH));
+  for (const hours of [[240, 243], DAY])
+    expect(startJune(writeZeros(hours)).read).toThrow(/from 2026-06-11T00.*but none in "Bezug/);
+
+  const readWith = (importColumn) => startJune(writeZeros(DAY), {}, choose({ importColumn })).read();
+  expect(readWith(otherNames)).toMatchObject(closesWith(TRUE_WH));
+  expect(readWith(names).wh).toBe(TRUE_WH - 9600);
+});
+
+it("takes a vacant day's standby power, and a load beside the import, for no outage", () => {
+  const toCells = (hour) => [(during(DAY, 0)(hour) / 1000).toFixed(2), during(DAY, 4)(hour), 300 + use(hour)];
+  const { read } = startJune(writeRows('Bezug (kWh),Bezug (W),Hausverbrauch (W)', toCells));
+
+  expect(read()).toMatchObject(closesWith(TRUE_WH - 9600));
 });
 
 it('reports an hour without rows for the tariffs as a gap, and does not add the phases', () => {
@@ -86,6 +124,19 @@ it('keeps the tariffs on the only day on which a phase feeds in', () => {
   const { read } = startJune(writeRows(`${NAMES},Einspeisung L3 (kWh)`, toCells));
 
   expect(read()).toMatchObject(closesWith(TRUE_WH - 5640));
+});
+
+it('keeps the whole in a night in which a battery on one phase supplies the others', () => {
+  const NIGHT = [236, 246];
+  const toCells = (hour) => [
+    kwh(during(NIGHT, 0)(hour)),
+    ...splitPhases(during(NIGHT, 60)(hour)),
+    kwh(isIn(hour, NIGHT) ? 59 : 0),
+  ];
+  const { read } = startJune(writeRows(`Bezug (kWh),${NAMES.slice(2)},Einspeisung L3 (kWh)`, toCells));
+
+  // Eleven hours use 4400 Wh, and the one before these uses 400.
+  expect(read()).toMatchObject(closesWith(TRUE_WH - 4000));
 });
 
 it('keeps registers of whole kWh that stand still on a quiet day', () => {
