@@ -197,6 +197,25 @@ it('stops if a turned phase was booked together with true export', async () => {
   await succeed(0, 'reconcile', roof, writeDays('p-0001', 'import kWh,export', both));
 });
 
+it('stops at a turned phase also if no import was booked, but not at a true import', async () => {
+  const roof = writeDays('p-0000', 'export', sun);
+  await book(
+    roof,
+    writeDays('p-0001', 'export', (hour) => (0.04 + sun(hour)).toFixed(3)),
+  );
+
+  const turned = writeDays('p-0001', 'import', () => 0.04);
+  expect((await billing(0, 'reconcile', roof, turned, '--book')).err).toMatch(
+    /error: .*import of p-0001 repeats some of the 5\.880 kWh that are booked as its export/s,
+  );
+
+  await succeed(
+    0,
+    'reconcile',
+    writeDays('p-0000', 'import', (hour) => (sun(hour) > 0.04 ? 0 : 0.04)),
+  );
+});
+
 it("executes a month's blocks once, and again if the cache is damaged or of another branch", async () => {
   const calls = vi.spyOn(nodes[0]!.callers, 'call');
   const executions = () => calls.mock.calls.filter(([method]) => method === 'billing_getSteps').length;

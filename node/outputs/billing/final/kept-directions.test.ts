@@ -39,6 +39,7 @@ it.each([
 
 it.each([
   ['a phase that the export holds', 40, 40, true],
+  ['a phase of 2 %', 2, 2, true],
   ['a correction of 4 %', 40, 4, false],
   ['energy at night, which the export lacks', 0, 40, false],
 ])('judges an import that has grown by %s', (_, phaseWh, grownWh, expected) => {
@@ -46,4 +47,12 @@ it.each([
   const [other, increase] = [96 + grownWh, grownWh].map((wh) => listSteps(() => wh));
 
   expect(hasGrownByPartOf(kept, other, increase, QUARTER_MS)).toBe(expected);
+});
+
+it('takes an import that equals the export only at dusk for another flow', () => {
+  const isDusk = (step) => step >= 84 && step < 88;
+  const kept = listSteps((step) => (isDusk(step) ? 50 : isDaytime(step) ? 900 : 0));
+  const other = listSteps((step) => (isDusk(step) ? 50 : isDaytime(step) ? 0 : 100));
+
+  expect(hasGrownByPartOf(kept, other, other, QUARTER_MS)).toBe(false);
 });

@@ -14,6 +14,12 @@ import type { MonthSettlement } from './settlement.ts';
 
 /** A later download of the same meter may have corrected this much of its energy. */
 const MAX_CORRECTED_PERCENT = 5;
+/** In fewer hours, two flows may be equal by chance, such as import and export at dusk. */
+const MIN_MOVED_HOURS = 6;
+const MIN_MOVED_SHARE = 0.2;
+
+const isCorrection = (differenceWh: number, wholeWh: number): boolean =>
+  100 * differenceWh <= MAX_CORRECTED_PERCENT * wholeWh;
 
 /** The only way to take back booked values that no file replaces. */
 export const adviseFreshStart = (month: string): string =>
@@ -34,26 +40,31 @@ export function isRepeatedIn(kept: readonly number[], other: readonly number[], 
   const keptWh = sum(kept);
   if (keptWh === sum(other)) return true;
 
-  return [stepMs, HOUR_MS, DAY_MS].some((groupMs) => {
-    const differenceWh = sumDifferences(kept, other, Math.ceil(groupMs / stepMs));
-    return 100 * differenceWh <= MAX_CORRECTED_PERCENT * keptWh;
-  });
+  return [stepMs, HOUR_MS, DAY_MS].some((groupMs) =>
+    isCorrection(sumDifferences(kept, other, Math.ceil(groupMs / stepMs)), keptWh),
+  );
 }
 
-/** Whether `other` grew by more than a correction, and in each hour by no more than `kept` holds. */
+/** Whether `other` grew by a part of `kept`, as it does if one phase is turned round. */
 export function hasGrownByPartOf(
   kept: readonly number[],
   other: readonly number[],
   increase: readonly number[],
   stepMs: number,
 ): boolean {
-  const grownWh = sum(increase);
-  if (100 * grownWh <= MAX_CORRECTED_PERCENT * sum(other)) return false;
+  const hours = [...Map.groupBy(kept.keys(), (i) => Math.floor((i * stepMs) / HOUR_MS)).values()].map(
+    (steps) => ({ keptWh: sumBy(steps, (i) => kept[i]!), grownWh: sumBy(steps, (i) => increase[i]!) }),
+  );
 
-  const hours = Map.groupBy(kept.keys(), (i) => Math.floor((i * stepMs) / HOUR_MS));
-  const findExcess = (steps: number[]) => sumBy(steps, (i) => increase[i]! - kept[i]!);
-  const excessWh = sumBy([...hours.values()], (steps) => Math.max(0, findExcess(steps)));
-  return 100 * excessWh <= MAX_CORRECTED_PERCENT * grownWh;
+  // However small the phase is, it is all that `kept` holds at night.
+  const active = hours.filter(({ keptWh }) => keptWh > 0);
+  const moved = active.filter(({ keptWh, grownWh }) => isCorrection(Math.abs(keptWh - grownWh), keptWh));
+  if (moved.length >= Math.max(MIN_MOVED_HOURS, MIN_MOVED_SHARE * active.length)) return true;
+
+  // A larger growth need only fit into `kept` in each hour.
+  const grownWh = sum(increase);
+  const excessWh = sumBy(hours, (hour) => Math.max(0, hour.grownWh - hour.keptWh));
+  return !isCorrection(grownWh, sum(other)) && isCorrection(excessWh, grownWh);
 }
 
 /** The energy that stays in the times that the files cover. */
@@ -82,7 +93,8 @@ function listKeptFlows(meters: ReadonlyMap<string, Official>, { settled, records
       const isTurned = [other, increase].some((flow) => isRepeatedIn(kept, flow, stepMs));
 
       // The kept direction may hold true energy beside the turned phase. Filling a gap turns nothing.
-      const regrown = increase.map((wh, i) => (typeof before?.[i] === 'number' ? wh : 0));
+      const isNew = !before?.some((wh) => typeof wh === 'number');
+      const regrown = increase.map((wh, i) => (isNew || typeof before?.[i] === 'number' ? wh : 0));
       const isPartlyTurned = !isTurned && hasGrownByPartOf(kept, other, regrown, stepMs);
       return { id, direction, opposite, keptWh, isTurned: isTurned || isPartlyTurned, isPartlyTurned };
     });
