@@ -68,6 +68,6 @@ export function mayBeOneFlow(file: ProfileFile, divisions: Divisions): boolean {
 
   // Coarse values of any two flows are within rounding of each other, so that counts only with like days.
   const [byTariff, byPhase] = sums;
-  const roundingWh = tariffs.length * findDigitWh(byTariff) + phases.length * findDigitWh(byPhase);
+  const roundingWh = tariffs.length * findDigitWh(byTariff.wh) + phases.length * findDigitWh(byPhase.wh);
   return LAGS.some((lag) => matchMostly(byPhase, byTariff, lag, haveLikeDays ? roundingWh : 0));
 }

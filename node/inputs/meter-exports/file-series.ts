@@ -21,6 +21,7 @@ import {
   sumSeries,
   totalWh,
 } from './series.ts';
+import { listZeroOutages } from './zero-outages.ts';
 
 type Summand = Converted & Pick<FileSeries, 'form'> & { readonly column: Column };
 
@@ -43,7 +44,7 @@ function readChecks(part: FilePart, summands: readonly Summand[], series: Series
 
   // Zeros beside a register look like one themselves.
   if (!summands.some(({ cumulative, column }) => cumulative && !isZero(column)))
-    return { register: readRegisterBeside(part, series) };
+    return { register: readRegisterBeside(part, series), zeroOutages: listZeroOutages(part) };
   if (!summands.every(({ cumulative }) => cumulative)) return {};
 
   const factor = findRegisterFactor(file, columns[0]!, options);

@@ -18,7 +18,7 @@ import { isPower } from './units.ts';
 
 const TOLERATED_SHARE = 0.25;
 /** A meter may show less power than this without counting it. */
-const UNCOUNTED_W = 10;
+export const UNCOUNTED_W = 10;
 /** The highest power of a time says nothing of its energy. In both headings, such a word names a tariff or a person. */
 const NAMES_HIGHEST = /m[aá]x|massim|peak|piek|picco|pointe|h(?:ö|oe?)chst|spitze/i;
 

@@ -96,6 +96,12 @@ export interface FileSeries {
   readonly register?: Register | undefined;
   /** The power beside a series that was computed from a register. */
   readonly power?: { readonly series: Series; readonly columns: string | readonly string[] } | undefined;
+  readonly zeroOutages?: readonly ZeroOutage[];
+}
+
+/** A time of zeros in which these other columns of the same flow have energy. */
+export interface ZeroOutage extends Period {
+  readonly columns: readonly string[];
 }
 
 export const isoTime = (utcMs: number): string => new Date(utcMs).toISOString().replace('.000Z', 'Z');

@@ -1,23 +1,22 @@
 /** Finds the times in which the counted columns of a flow lack energy that its other columns have. */
 import { sumBy } from '../../platform/util/sums.ts';
 import { DAY_MS, HOUR_MS } from '../../platform/util/time.ts';
-import { ChoiceError } from './choices.ts';
 import { isNightHour, localClock, timeOfDay } from './daylight.ts';
-import { isDraw, isFeed, isPart, isTariffPeriod, isUnnamed, namesOf } from './directions.ts';
-import type { Column, ProfileFile } from './file.ts';
+import { isDraw, isFeed, isPart, isTariffPeriod, isUnnamed } from './directions.ts';
+import type { Column, FilePart, ProfileFile } from './file.ts';
+import { UNCOUNTED_W } from './power-check.ts';
 import { formOf, isZero } from './relations.ts';
-import { agree, CATCH_UP_INTERVALS, findDigitWh, LAGS, readSum, readSums } from './repetitions.ts';
+import { agree, CATCH_UP_INTERVALS, LAGS, MAX_DIGIT_WH, readSum, readSums } from './repetitions.ts';
 import {
-  type Channel,
   intervalsOf,
   joinPeriods,
   measure,
   overlaps,
   type Period,
   periodOf,
-  periodText,
   type Series,
   totalWh,
+  type ZeroOutage,
 } from './series.ts';
 import { isPower } from './units.ts';
 
@@ -30,28 +29,42 @@ function isInDaylight({ startMs, endMs }: Period, local: (utcMs: number) => numb
   return true;
 }
 
-/** The series of a column's meter in the other direction. */
-function readOpposite(file: ProfileFile, { index }: Column): Series[] {
-  const own = file.columns[index]!;
-  return file.columns
-    .filter((column) => column.meter === own.meter && (isFeed(own) ? isDraw(column) : isFeed(column)))
-    .flatMap((column) => readSum(file, [column], isPower(own.unit) ? undefined : own.unit) ?? []);
+const findDivisor = (a: number, b: number): number => (b === 0 ? a : findDivisor(b, a % b));
+
+/** The energy by which a counter moves. Behind a current transformer, that is no power of ten. */
+const findStepWh = ({ wh }: Series): number =>
+  Math.min(MAX_DIGIT_WH, Array.from(wh, Math.round).reduce(findDivisor, 0) || MAX_DIGIT_WH);
+
+function listOpposite({ columns }: ProfileFile, own: Column): Column[] {
+  return columns.filter((column) => column.meter === own.meter && (isFeed(own) ? isDraw : isFeed)(column));
 }
 
-/** The first time in which `counted` lack energy that `others` have. A month's sums would hide it. */
-export function findOutage(
+/** What flows the other way: in columns of that direction, or as the other sign of `compared`. */
+function readOpposite(file: ProfileFile, compared: readonly Column[]): Series[] {
+  const own = file.columns[compared[0]!.index]!;
+  const unit = isPower(own.unit) ? undefined : own.unit;
+  const signed = compared.filter(({ isSigned }) => isSigned);
+
+  return [
+    ...listOpposite(file, own).flatMap((column) => readSum(file, [column], unit) ?? []),
+    ...signed.flatMap((column) => readSum(file, [column], unit, 'export') ?? []),
+  ];
+}
+
+/** The times in which `counted` lack energy that `others` have. A month's sums would hide them. */
+export function listOutages(
   file: ProfileFile,
   counted: readonly Column[],
   others: readonly Column[],
-): Period | undefined {
+): Period[] {
   const sums = readSums(file, counted, others);
-  if (sums === undefined) return undefined;
+  if (sums === undefined) return [];
 
   const [own, other] = sums;
   const whole = periodOf(other);
   const meanIntervalMs = (whole.endMs - whole.startMs) / other.wh.length;
   const halfDayWh = (totalWh(other) * DAY_MS) / (whole.endMs - whole.startMs) / 2;
-  const digitWh = findDigitWh(own);
+  const stepWh = findStepWh(own);
   const areRegisters = counted.every((column) => formOf(file, column) === 'register');
 
   function lacksEnergy({ startMs, endMs }: Period): boolean {
@@ -59,9 +72,10 @@ export function findOutage(
     const lackingWh = measure(other, startMs, endMs).wh;
     if (measure(own, startMs, endMs).coveredMs === 0 && lackingWh < halfDayWh) return false;
 
-    // A clock may be late, and a register a digit behind. A value per interval may lose half a digit each time.
+    // A clock may be late, and a register a step behind. A value per interval may lose half a step each time.
     const roundedIntervals = areRegisters ? 0 : (endMs - startMs) / meanIntervalMs;
-    const roundingWh = digitWh * (counted.length + roundedIntervals / 2);
+    const uncountedWh = (UNCOUNTED_W * (endMs - startMs)) / HOUR_MS;
+    const roundingWh = stepWh * (counted.length + roundedIntervals / 2) + uncountedWh;
     const isRounding = (lagMs: number) => measure(other, startMs + lagMs, endMs + lagMs).wh <= roundingWh;
     if (endMs - startMs < HOUR_MS || LAGS.some((lag) => isRounding(lag * HOUR_MS))) return false;
 
@@ -75,10 +89,10 @@ export function findOutage(
   const isIdle = (time: Period) =>
     overlaps(time, periodOf(own)) && measure(own, time.startMs, time.endMs).wh === 0;
   const idle = intervalsOf(other).filter(isIdle);
-  if (idle.length === 0) return undefined;
+  if (idle.length === 0) return [];
 
   // A battery on one phase feeds in what the others draw, also at night.
-  const opposite = readOpposite(file, counted[0]!);
+  const opposite = readOpposite(file, [...counted, ...others]);
   const measureBackWh = ({ startMs, endMs }: Period) =>
     sumBy(opposite, (series) => measure(series, startMs, endMs).wh);
   const unexplained = idle.filter(
@@ -94,14 +108,21 @@ export function findOutage(
   const days = new Set(sunny.map(({ startMs }) => Math.floor(local(startMs) / DAY_MS)));
   const isNetted = (time: Period) =>
     sunny.includes(time) && (days.size >= MIN_NETTED_DAYS || measureBackWh(time) > 0);
-  return lacking.find((time) => !isNetted(time));
+  return lacking.filter((time) => !isNetted(time));
 }
 
 /** The uncounted columns that may hold the same flow per interval: its tariffs, its phases, or its power. */
 function listOtherForms(file: ProfileFile, counted: readonly Column[]): Column[][] {
-  const { meter, role, owner } = file.columns[counted[0]!.index]!;
+  const own = file.columns[counted[0]!.index]!;
+  const { meter, role, owner } = own;
+
+  // In a home with both directions, power that names none and is never negative may be the load.
+  const isOneWay = listOpposite(file, own).length === 0;
+  const mayBeAlike = (column: Column) =>
+    column.role === role || (isUnnamed(column) && (isOneWay || column.isSigned));
+
   const columns = file.columns
-    .filter((column) => column.meter === meter && (column.role === role || isUnnamed(column)))
+    .filter((column) => column.meter === meter && mayBeAlike(column))
     .filter((column) => column.owner === owner || column.owner === '' || owner === '')
     .filter((column) => !column.isMarked && counted.every(({ index }) => index !== column.index))
     .filter((column) => isPart(column) || isPower(column.unit))
@@ -115,22 +136,16 @@ function listOtherForms(file: ProfileFile, counted: readonly Column[]): Column[]
   return [...groups.values()];
 }
 
-/** A logger may write zeros while another column of the same flow goes on. Throws ChoiceError. */
-export function checkOutage(file: ProfileFile, counted: readonly Column[], channel: Channel): void {
-  // A register catches up by itself.
-  const isExempt = (column: Column) => column.statedBy === 'user' || formOf(file, column) === 'register';
-  if (counted.every(isExempt)) return;
+/** A logger may write zeros while another column of the same flow goes on. Chosen columns are taken as they are. */
+export function listZeroOutages({ file, columns, channel }: FilePart): ZeroOutage[] {
+  // A net flow is compared in its import.
+  const isNetExport = channel === 'export' && columns.some(({ isSigned }) => isSigned);
+  if (isNetExport || columns.every(({ statedBy }) => statedBy === 'user')) return [];
 
-  for (const others of listOtherForms(file, counted)) {
-    // This compares only the times in which `counted` have energy, so a long outage does not disturb it.
-    const outage = agree(file, others, counted) && findOutage(file, counted, others);
-    if (!outage) continue;
-
-    throw new ChoiceError(
-      file.headerLine,
-      `from ${periodText(outage)}, there is energy in ${namesOf(others)}, but none in ${namesOf(counted)}`,
-      (nameOf) =>
-        `download the file again, or name the right one of the two with ${nameOf(`${channel}Column`)}`,
-    );
-  }
+  // The comparison covers only the times in which `columns` have energy, so a long outage does not disturb it.
+  const copies = listOtherForms(file, columns).filter((others) => agree(file, others, columns));
+  return copies.flatMap((others) => {
+    const names = others.map(({ name }) => name);
+    return listOutages(file, columns, others).map((period) => ({ ...period, columns: names }));
+  });
 }

@@ -1,8 +1,9 @@
 /** Signs that a meter's files do not hold its energy. Only the files and readings of the billed time are judged. */
 import { findPowerMismatch } from '../../inputs/meter-exports/power-check.ts';
 import type { FilledSeries } from '../../inputs/meter-exports/register-gaps.ts';
-import { type FileSeries, isDrawn } from '../../inputs/meter-exports/series.ts';
+import { type FileSeries, isDrawn, measure, overlaps } from '../../inputs/meter-exports/series.ts';
 import { findMismatch } from '../../inputs/meter-exports/sum-check.ts';
+import { listOf } from '../../inputs/tables/table.ts';
 import { sumBy } from '../../platform/util/sums.ts';
 import { withKwh } from '../reports/format.ts';
 import { minuteText } from '../reports/statement/rows.ts';
@@ -61,6 +62,26 @@ function describePower({ name, series, byFile, span, saved }: BilledFlow): Fault
   };
 }
 
+function describeZeros(
+  { name, series, byFile, span, saved }: BilledFlow,
+  timeZone: string,
+): Fault | undefined {
+  // A later download may have filled the time.
+  const found = byFile
+    .flatMap((file) => (file.zeroOutages ?? []).map((outage) => ({ ...outage, file })))
+    .find((outage) => overlaps(outage, span) && measure(series, outage.startMs, outage.endMs).wh === 0);
+  if (found === undefined) return undefined;
+
+  const { file, columns } = found;
+  const [from, to] = [found.startMs, found.endMs].map((ms) => minuteText(ms, timeZone));
+  const { path, layout, channel } = file.origin!;
+  const format = (keys: object) => formatEntry(saved, file, { layout, ...keys });
+  return {
+    problem: `the ${name} is zero from ${from} to ${to}, although there is energy in ${listOf(columns)}; download ${path} again`,
+    remedy: `if the zeros stay, append one entry to "meterChoices": ${format({ checkTotals: false })} if they are right, as when the meter nets its phases; or ${format({ [`${channel}Column`]: columns })} if they are a fault`,
+  };
+}
+
 function describeRemainder({ name, channel, byFile, span, saved }: BilledFlow): Fault | undefined {
   const file = selectFiles(byFile, span).find(({ origin }) => origin?.isRemainder);
   if (file === undefined) return undefined;
@@ -86,6 +107,7 @@ export function describeFileFault(flow: BilledFlow, timeZone: string, isPaired =
     describeRemainder(flow) ??
     describeSums(flow, timeZone) ??
     describePower(flow) ??
+    describeZeros(flow, timeZone) ??
     describeSolarDraw(flow, timeZone) ??
     describeMeterlessExport(flow) ??
     (isPaired ? undefined : describeContradiction(flow));

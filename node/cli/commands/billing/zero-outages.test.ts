@@ -39,6 +39,8 @@ it.each([
   expect(read()).toMatchObject(closesWith(TRUE_WH));
 });
 
+const listEntries = (stop) => stop.match(/\{"meter".*?\}/g).map((text) => JSON.parse(text));
+
 const FORMS = {
   whole: [['Bezug (kWh)'], (flow) => (hour) => [kwh(flow(hour))]],
   tariffs: [NAMES.slice(0, 2), splitTariffs],
@@ -63,11 +65,63 @@ it.each([
 
   expect(startJune(writeZeros([0, 0])).read()).toMatchObject(closesWith(TRUE_WH));
   for (const hours of [[240, 243], DAY])
-    expect(startJune(writeZeros(hours)).read).toThrow(/from 2026-06-11T00.*but none in "Bezug/);
+    expect(startJune(writeZeros(hours)).read().stop).toContain('is zero from 2026-06-11 00:00');
 
-  const readWith = (importColumn) => startJune(writeZeros(DAY), {}, choose({ importColumn })).read();
-  expect(readWith(otherNames)).toMatchObject(closesWith(TRUE_WH));
-  expect(readWith(names).wh).toBe(TRUE_WH - 9600);
+  const [zeros, complete] = listEntries(startJune(writeZeros(DAY)).read().stop);
+  const readWith = (entry) => startJune(writeZeros(DAY), {}, { meterChoices: [entry] }).read();
+  expect(readWith(complete)).toMatchObject(closesWith(TRUE_WH));
+  expect(readWith(zeros)).toMatchObject(closesWith(TRUE_WH - 9600));
+});
+
+const writeWithPower = (flow) => writeRows('Bezug (kWh),Bezug (W)', (hour) => [kwh(flow(hour)), use(hour)]);
+
+it('takes a later download of the day', () => {
+  const { write: add, read } = startJune(writeWithPower(during(DAY, 0)));
+  add(
+    'd/flat-2026-07.csv',
+    writeRows('Bezug (kWh)', (hour) => kwh(use(hour)), [200, JUNE + 24]),
+  );
+
+  expect(read()).toMatchObject(closesWith(TRUE_WH));
+});
+
+it("asks only about the faulty meter of a file, and takes that meter's answer", () => {
+  const toCells = (hour) => [kwh(during(DAY, 0)(hour)), use(hour), kwh(use(hour + 1)), use(hour + 1)];
+  const file = writeRows('Flat 1 (kWh),Flat 1 (W),Flat 2 (kWh),Flat 2 (W)', toCells);
+  const read = (meter, keys = {}) => startJune(file, { meter }, keys).read();
+
+  expect(read('Flat 2').stop).not.toContain('is zero');
+  const [, complete] = listEntries(read('Flat 1').stop);
+  expect(read('Flat 1', { meterChoices: [complete] })).toMatchObject(closesWith(TRUE_WH));
+});
+
+const isEvening = (hour) => hour % 24 >= 19 || hour % 24 < 2;
+const isHeating = (hour) => hour % 24 < 3;
+const heat = (hour) => 2400 + 40 * (hour % 5);
+
+it.each([
+  [
+    'a battery on one signed phase',
+    'Import (kWh),Power L1 (W),Power L2 (W)',
+    (hour) => (isEvening(hour) ? [0, -200, 200] : [kwh(use(hour)), use(hour) - 20, 20]),
+  ],
+  [
+    'a load that names no direction',
+    'Import (kWh),Export (kWh),Power (W)',
+    (hour) => [isEvening(hour) ? 0 : kwh(use(hour)), 0, use(hour)],
+  ],
+  [
+    'standby that the meter does not count',
+    'Import (kWh),Power (W)',
+    (hour) => (isHeating(hour) ? [kwh(heat(hour) + 1), heat(hour) + 1] : [0, 3]),
+  ],
+  [
+    'standby between the steps of a counter',
+    'Import (kWh),Power (W)',
+    (hour) => (isHeating(hour) ? [kwh(heat(hour)), heat(hour)] : [hour % 3 ? 0 : 0.04, 14]),
+  ],
+])('takes %s for no outage', (_, headings, toCells) => {
+  expect(startJune(writeRows(headings, toCells)).read().stop).toBe('');
 });
 
 it("takes a vacant day's standby power, and a load beside the import, for no outage", () => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { hasGrownByPartOf, isRepeatedIn } from './kept-directions.ts';
+import { hasGrownByPartOf, hasMovedInManyHours, isRepeatedIn } from './kept-directions.ts';
 
 const QUARTER_MS = 900_000;
 
@@ -39,7 +39,6 @@ it.each([
 
 it.each([
   ['a phase that the export holds', 40, 40, true],
-  ['a phase of 2 %', 2, 2, true],
   ['a correction of 4 %', 40, 4, false],
   ['energy at night, which the export lacks', 0, 40, false],
 ])('judges an import that has grown by %s', (_, phaseWh, grownWh, expected) => {
@@ -49,10 +48,14 @@ it.each([
   expect(hasGrownByPartOf(kept, other, increase, QUARTER_MS)).toBe(expected);
 });
 
-it('takes an import that equals the export only at dusk for another flow', () => {
-  const isDusk = (step) => step >= 84 && step < 88;
-  const kept = listSteps((step) => (isDusk(step) ? 50 : isDaytime(step) ? 900 : 0));
-  const other = listSteps((step) => (isDusk(step) ? 50 : isDaytime(step) ? 0 : 100));
+const isDusk = (step) => step >= 84 && step < 88;
+const noise = (step) => (step % 4 === 0 ? 10 : 0);
 
-  expect(hasGrownByPartOf(kept, other, other, QUARTER_MS)).toBe(false);
+it.each([
+  ['a phase of 4 W', (step) => 1 + (isDaytime(step) ? 900 : 0), () => 1, true],
+  ['an import that equals the export at dusk', (step) => (isDusk(step) ? 51 : 900), () => 51, false],
+  ["a battery's noise in the last digit", (step) => (isDaytime(step) ? 900 : noise(step)), noise, false],
+  ['a home beside a steady generator', () => 1250, use, false],
+])('judges the hours of %s', (_, kept, increase, expected) => {
+  expect(hasMovedInManyHours(listSteps(kept), listSteps(increase), QUARTER_MS)).toBe(expected);
 });

@@ -3,6 +3,7 @@
  * some, because another meter may measure the other.
  */
 import { DIRECTIONS } from '../../../chain/accounting/official-readings.ts';
+import { findDigitWh } from '../../../inputs/meter-exports/repetitions.ts';
 import { joinPeriods, overlaps } from '../../../inputs/meter-exports/series.ts';
 import { sum, sumBy } from '../../../platform/util/sums.ts';
 import { DAY_MS, HOUR_MS } from '../../../platform/util/time.ts';
@@ -17,6 +18,8 @@ const MAX_CORRECTED_PERCENT = 5;
 /** In fewer hours, two flows may be equal by chance, such as import and export at dusk. */
 const MIN_MOVED_HOURS = 6;
 const MIN_MOVED_SHARE = 0.2;
+/** So may values of fewer units of the last digit, such as the noise of a battery's control. */
+const MIN_MOVED_DIGITS = 4;
 
 const isCorrection = (differenceWh: number, wholeWh: number): boolean =>
   100 * differenceWh <= MAX_CORRECTED_PERCENT * wholeWh;
@@ -45,26 +48,42 @@ export function isRepeatedIn(kept: readonly number[], other: readonly number[], 
   );
 }
 
-/** Whether `other` grew by a part of `kept`, as it does if one phase is turned round. */
+/** Sums `kept` and the other direction's increase by hour. */
+function listHours(kept: readonly number[], increase: readonly number[], stepMs: number) {
+  const hours = Map.groupBy(kept.keys(), (i) => Math.floor((i * stepMs) / HOUR_MS));
+  return [...hours.values()].map((steps) => ({
+    keptWh: sumBy(steps, (i) => kept[i]!),
+    grownWh: sumBy(steps, (i) => increase[i]!),
+  }));
+}
+
+/** Whether `other` grew by more than a correction, and in each hour by no more than `kept` holds. */
 export function hasGrownByPartOf(
   kept: readonly number[],
   other: readonly number[],
   increase: readonly number[],
   stepMs: number,
 ): boolean {
-  const hours = [...Map.groupBy(kept.keys(), (i) => Math.floor((i * stepMs) / HOUR_MS)).values()].map(
-    (steps) => ({ keptWh: sumBy(steps, (i) => kept[i]!), grownWh: sumBy(steps, (i) => increase[i]!) }),
-  );
-
-  // However small the phase is, it is all that `kept` holds at night.
-  const active = hours.filter(({ keptWh }) => keptWh > 0);
-  const moved = active.filter(({ keptWh, grownWh }) => isCorrection(Math.abs(keptWh - grownWh), keptWh));
-  if (moved.length >= Math.max(MIN_MOVED_HOURS, MIN_MOVED_SHARE * active.length)) return true;
-
-  // A larger growth need only fit into `kept` in each hour.
   const grownWh = sum(increase);
-  const excessWh = sumBy(hours, (hour) => Math.max(0, hour.grownWh - hour.keptWh));
+  const excessWh = sumBy(listHours(kept, increase, stepMs), (hour) =>
+    Math.max(0, hour.grownWh - hour.keptWh),
+  );
   return !isCorrection(grownWh, sum(other)) && isCorrection(excessWh, grownWh);
+}
+
+/** Whether the increase equals `kept` in many hours. However small a turned phase is, it does so at night. */
+export function hasMovedInManyHours(
+  kept: readonly number[],
+  increase: readonly number[],
+  stepMs: number,
+): boolean {
+  const active = listHours(kept, increase, stepMs).filter(({ keptWh }) => keptWh > 0);
+  const leastWh = MIN_MOVED_DIGITS * findDigitWh(active.map(({ keptWh }) => keptWh));
+
+  const moved = active.filter(
+    ({ keptWh, grownWh }) => keptWh >= leastWh && isCorrection(Math.abs(keptWh - grownWh), keptWh),
+  );
+  return moved.length >= Math.max(MIN_MOVED_HOURS, MIN_MOVED_SHARE * active.length);
 }
 
 /** The energy that stays in the times that the files cover. */
@@ -93,9 +112,10 @@ function listKeptFlows(meters: ReadonlyMap<string, Official>, { settled, records
       const isTurned = [other, increase].some((flow) => isRepeatedIn(kept, flow, stepMs));
 
       // The kept direction may hold true energy beside the turned phase. Filling a gap turns nothing.
-      const isNew = !before?.some((wh) => typeof wh === 'number');
-      const regrown = increase.map((wh, i) => (isNew || typeof before?.[i] === 'number' ? wh : 0));
-      const isPartlyTurned = !isTurned && hasGrownByPartOf(kept, other, regrown, stepMs);
+      const regrown = increase.map((wh, i) => (typeof before?.[i] === 'number' ? wh : 0));
+      const isPartlyTurned =
+        !isTurned &&
+        (hasGrownByPartOf(kept, other, regrown, stepMs) || hasMovedInManyHours(kept, increase, stepMs));
       return { id, direction, opposite, keptWh, isTurned: isTurned || isPartlyTurned, isPartlyTurned };
     });
   });
