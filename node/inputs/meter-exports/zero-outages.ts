@@ -5,7 +5,7 @@ import { isNightHour, localClock, timeOfDay } from './daylight.ts';
 import { isDraw, isFeed, isPart, isTariffPeriod, isUnnamed } from './directions.ts';
 import type { Column, FilePart, ProfileFile } from './file.ts';
 import { UNCOUNTED_W } from './power-check.ts';
-import { formOf, isZero } from './relations.ts';
+import { formOf, isReversedNet, isZero, numbersOf } from './relations.ts';
 import { agree, CATCH_UP_INTERVALS, LAGS, MAX_DIGIT_WH, readSum, readSums } from './repetitions.ts';
 import {
   intervalsOf,
@@ -43,11 +43,11 @@ function listOpposite({ columns }: ProfileFile, own: Column): Column[] {
 function readOpposite(file: ProfileFile, compared: readonly Column[]): Series[] {
   const own = file.columns[compared[0]!.index]!;
   const unit = isPower(own.unit) ? undefined : own.unit;
-  const signed = compared.filter(({ isSigned }) => isSigned);
+  const signed = compared.map(({ index }) => file.columns[index]!).filter(({ isSigned }) => isSigned);
 
   return [
     ...listOpposite(file, own).flatMap((column) => readSum(file, [column], unit) ?? []),
-    ...signed.flatMap((column) => readSum(file, [column], unit, 'export') ?? []),
+    ...signed.flatMap((column) => readSum(file, [column], unit, isFeed(own) ? 'import' : 'export') ?? []),
   ];
 }
 
@@ -56,6 +56,7 @@ export function listOutages(
   file: ProfileFile,
   counted: readonly Column[],
   others: readonly Column[],
+  mayBeNetted = true,
 ): Period[] {
   const sums = readSums(file, counted, others);
   if (sums === undefined) return [];
@@ -89,7 +90,7 @@ export function listOutages(
   const isIdle = (time: Period) =>
     overlaps(time, periodOf(own)) && measure(own, time.startMs, time.endMs).wh === 0;
   const idle = intervalsOf(other).filter(isIdle);
-  if (idle.length === 0) return [];
+  if (idle.length === 0 || !mayBeNetted) return joinPeriods(idle).filter(lacksEnergy);
 
   // A battery on one phase feeds in what the others draw, also at night.
   const opposite = readOpposite(file, [...counted, ...others]);
@@ -136,16 +137,27 @@ function listOtherForms(file: ProfileFile, counted: readonly Column[]): Column[]
   return [...groups.values()];
 }
 
+function takeExport(file: ProfileFile, column: Column): Column {
+  if (!column.isSigned) return column;
+
+  const sign = isReversedNet(file, column) ? 1 : -1;
+  return { ...column, values: numbersOf(column).map((value) => Math.max(0, sign * value)), isSigned: false };
+}
+
 /** A logger may write zeros while another column of the same flow goes on. Chosen columns are taken as they are. */
 export function listZeroOutages({ file, columns, channel }: FilePart): ZeroOutage[] {
-  // A net flow is compared in its import.
-  const isNetExport = channel === 'export' && columns.some(({ isSigned }) => isSigned);
-  if (isNetExport || columns.every(({ statedBy }) => statedBy === 'user')) return [];
+  if (columns.every(({ statedBy }) => statedBy === 'user')) return [];
 
-  // The comparison covers only the times in which `columns` have energy, so a long outage does not disturb it.
-  const copies = listOtherForms(file, columns).filter((others) => agree(file, others, columns));
-  return copies.flatMap((others) => {
-    const names = others.map(({ name }) => name);
-    return listOutages(file, columns, others).map((period) => ({ ...period, columns: names }));
+  const takeSide = (column: Column) => (channel === 'export' ? takeExport(file, column) : column);
+  const isGridFlow = channel === 'import' || channel === 'export';
+
+  return listOtherForms(file, columns).flatMap((form) => {
+    // The comparison covers only the times in which `counted` have energy, so a long outage does not disturb it.
+    const counted = columns.map(takeSide);
+    const others = form.map(takeSide);
+    if (!agree(file, others, counted)) return [];
+
+    const source = { columns: form.map(({ name }) => name), isNet: form.some(({ isSigned }) => isSigned) };
+    return listOutages(file, counted, others, isGridFlow).map((period) => ({ ...period, ...source }));
   });
 }

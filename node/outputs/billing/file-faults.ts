@@ -1,7 +1,16 @@
 /** Signs that a meter's files do not hold its energy. Only the files and readings of the billed time are judged. */
+import { basename } from 'node:path';
 import { findPowerMismatch } from '../../inputs/meter-exports/power-check.ts';
 import type { FilledSeries } from '../../inputs/meter-exports/register-gaps.ts';
-import { type FileSeries, isDrawn, measure, overlaps } from '../../inputs/meter-exports/series.ts';
+import {
+  type FileSeries,
+  isDrawn,
+  measure,
+  mergeSeries,
+  missingIn,
+  overlaps,
+  type Period,
+} from '../../inputs/meter-exports/series.ts';
 import { findMismatch } from '../../inputs/meter-exports/sum-check.ts';
 import { listOf } from '../../inputs/tables/table.ts';
 import { sumBy } from '../../platform/util/sums.ts';
@@ -15,6 +24,7 @@ import {
   describeSolarDraw,
 } from './direction-faults.ts';
 import { type Fault, formatEntry, NAMELESS_REMEDY, selectFiles } from './meter-entries.ts';
+import { intersect } from './spans.ts';
 
 type BilledFlow = FilledSeries & DirectedFlow;
 
@@ -62,23 +72,36 @@ function describePower({ name, series, byFile, span, saved }: BilledFlow): Fault
   };
 }
 
-function describeZeros(
-  { name, series, byFile, span, saved }: BilledFlow,
-  timeZone: string,
-): Fault | undefined {
-  // A later download may have filled the time.
-  const found = byFile
+/** Whether the zeros of a file are billed. Empty cells are a gap, and another download may have replaced them. */
+function billsZeros({ series, byFile, span }: BilledFlow, file: FileSeries, outage: Period): boolean {
+  if (!overlaps(outage, span)) return false;
+
+  const billed = intersect(outage, span);
+  if (measure(file.series, billed.startMs, billed.endMs).coveredMs === 0) return false;
+  if (measure(series, billed.startMs, billed.endMs).wh === 0) return true;
+
+  const others = byFile.filter((own) => own !== file).map((own) => own.series);
+  return others.length > 0 && missingIn(mergeSeries(others).series, billed).length > 0;
+}
+
+function describeZeros(flow: BilledFlow, timeZone: string): Fault | undefined {
+  const found = flow.byFile
     .flatMap((file) => (file.zeroOutages ?? []).map((outage) => ({ ...outage, file })))
-    .find((outage) => overlaps(outage, span) && measure(series, outage.startMs, outage.endMs).wh === 0);
+    .find((outage) => billsZeros(flow, outage.file, outage));
   if (found === undefined) return undefined;
 
-  const { file, columns } = found;
+  const { file, columns, isNet } = found;
   const [from, to] = [found.startMs, found.endMs].map((ms) => minuteText(ms, timeZone));
   const { path, layout, channel } = file.origin!;
-  const format = (keys: object) => formatEntry(saved, file, { layout, ...keys });
+  const format = (keys: object) => formatEntry(flow.saved, file, { layout, ...keys });
+
+  // The other months' files may be sound. No entry takes both directions from a net flow.
+  const ifFaulty = isNet
+    ? 'start the headings of its other columns of energy with #'
+    : `append ${format({ files: basename(path), [`${channel}Column`]: columns })}`;
   return {
-    problem: `the ${name} is zero from ${from} to ${to}, although there is energy in ${listOf(columns)}; download ${path} again`,
-    remedy: `if the zeros stay, append one entry to "meterChoices": ${format({ checkTotals: false })} if they are right, as when the meter nets its phases; or ${format({ [`${channel}Column`]: columns })} if they are a fault`,
+    problem: `the ${flow.name} is zero from ${from} to ${to}, although there is energy in ${listOf(columns)}; download ${path} again`,
+    remedy: `if the zeros stay and are right, as when the meter nets its phases, append ${format({ checkTotals: false })} to "meterChoices"; if they are a fault, ${ifFaulty}`,
   };
 }
 

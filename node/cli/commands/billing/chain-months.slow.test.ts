@@ -197,22 +197,27 @@ it('stops if a turned phase was booked together with true export', async () => {
   await succeed(0, 'reconcile', roof, writeDays('p-0001', 'import kWh,export', both));
 });
 
-it('stops at a turned phase also if no import was booked, but not at a true import', async () => {
-  const roof = writeDays('p-0000', 'export', sun);
-  await book(
-    roof,
-    writeDays('p-0001', 'export', (hour) => (0.04 + sun(hour)).toFixed(3)),
-  );
+it('stops at a turned phase also if no import was booked, but not at a smaller import', async () => {
+  // This chain's steps are days, so the days without sun stand for nights.
+  function writeDecember(direction, flow) {
+    const rows = Array.from({ length: 14 * 24 }, (_, hour) => {
+      const start = new Date(Date.UTC(2027, 11, 1, hour)).toISOString().slice(0, 16);
+      return `p-0001,${start},${flow(hour).toFixed(3)}`;
+    });
+    writeFileSync(at('december.csv'), [`meter,start,${direction} kWh`, ...rows].join('\n'));
+    return at('december.csv');
+  }
+  await book(writeDecember('export', (hour) => 0.04 + (hour % 48 < 24 ? sun(hour % 24) : 0)));
 
-  const turned = writeDays('p-0001', 'import', () => 0.04);
-  expect((await billing(0, 'reconcile', roof, turned, '--book')).err).toMatch(
-    /error: .*import of p-0001 repeats some of the 5\.880 kWh that are booked as its export/s,
+  const turned = writeDecember('import', () => 0.04);
+  expect((await billing(0, 'reconcile', turned, '--book')).err).toMatch(
+    /error: .*import of p-0001 repeats some of the 20\.440 kWh that are booked as its export/s,
   );
 
   await succeed(
     0,
     'reconcile',
-    writeDays('p-0000', 'import', (hour) => (sun(hour) > 0.04 ? 0 : 0.04)),
+    writeDecember('import', () => 0.03),
   );
 });
 

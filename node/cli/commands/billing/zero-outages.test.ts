@@ -1,6 +1,7 @@
 /** A month of one flow in two forms, in which one day is less than their tolerance. */
 import { expect, it } from 'vitest';
 import {
+  BOTH,
   choose,
   closesWith,
   isIn,
@@ -75,14 +76,55 @@ it.each([
 
 const writeWithPower = (flow) => writeRows('Bezug (kWh),Bezug (W)', (hour) => [kwh(flow(hour)), use(hour)]);
 
-it('takes a later download of the day', () => {
-  const { write: add, read } = startJune(writeWithPower(during(DAY, 0)));
-  add(
+it.each([
+  [200, closesWith(TRUE_WH)],
+  [263, { stop: expect.stringContaining('is zero') }],
+])('takes a later download from hour %i only for what it covers', (from, expected) => {
+  const lane = startJune(writeWithPower(during(DAY, 0)));
+  lane.write(
     'd/flat-2026-07.csv',
-    writeRows('Bezug (kWh)', (hour) => kwh(use(hour)), [200, JUNE + 24]),
+    writeRows('Bezug (kWh)', (hour) => kwh(use(hour)), [from, JUNE + 24]),
   );
 
-  expect(read()).toMatchObject(closesWith(TRUE_WH));
+  expect(lane.read()).toMatchObject(expected);
+});
+
+it("applies the choice of the power to no other month's file", () => {
+  const [, power] = listEntries(startJune(writeWithPower(during(DAY, 0))).read().stop);
+  const lane = startJune(writeWithPower(during(DAY, 0)), {}, { meterChoices: [power] });
+  const toCells = (hour) => [kwh(use(hour)), during([800, 824], 0)(hour)];
+  lane.write('d/flat-2026-07.csv', writeRows('Bezug (kWh),Bezug (W)', toCells, [JUNE, BOTH]));
+
+  expect(lane.read(undefined, '2026-07')).toMatchObject(closesWith(297_680));
+});
+
+it('reports empty cells beside power as a gap', () => {
+  const file = writeRows('Bezug (kWh),Bezug (W)', (hour) => [
+    isIn(hour, DAY) ? '' : kwh(use(hour)),
+    use(hour),
+  ]);
+  expect(startJune(file).read().stop).toContain('no import of meter flat from 2026-06-11 00:00');
+});
+
+/** 9 kWh a day. */
+const sun = (hour) => [100, 400, 900, 1300, 1800, 1800, 1300, 900, 400, 100][(hour % 24) - 7] ?? 0;
+
+it('finds zeros in the export beside a net flow, and then reads both directions from it', () => {
+  const draw = (hour) => (sun(hour) ? 0 : 500 + (hour % 7));
+  const toCells = (hour) => [kwh(draw(hour)), kwh(isIn(hour, DAY) ? 0 : sun(hour)), draw(hour) - sun(hour)];
+  const read = (headings) => startJune(writeRows(`${headings},Power (W)`, toCells)).read();
+
+  expect(read('Import (kWh),Export (kWh)').stop).toMatch(
+    /export.* is zero from .* to 2026-06-12 07:00.*with #/,
+  );
+  expect(read('#Import (kWh),#Export (kWh)').totals.members[0].exportWh).toBe(30 * 9000);
+});
+
+it('lets no PV explain zeros in the load', () => {
+  const toCells = (hour) => [kwh(during([248, 256], 0)(hour)), use(hour), kwh(sun(hour))];
+  const { read } = startJune(writeRows('Consumption (kWh),Consumption (W),PV (kWh)', toCells));
+
+  expect(read().stop).toContain('is zero from 2026-06-11 08:00');
 });
 
 it("asks only about the faulty meter of a file, and takes that meter's answer", () => {
@@ -104,6 +146,16 @@ it.each([
     'a battery on one signed phase',
     'Import (kWh),Power L1 (W),Power L2 (W)',
     (hour) => (isEvening(hour) ? [0, -200, 200] : [kwh(use(hour)), use(hour) - 20, 20]),
+  ],
+  [
+    'such a battery beside PV',
+    'Import (kWh),Export (kWh),Power L1 (W),Power L2 (W)',
+    (hour) => {
+      if (isEvening(hour)) return [0, 0, -200, 200];
+      return sun(hour)
+        ? [0, kwh(2 * sun(hour)), -sun(hour), -sun(hour)]
+        : [kwh(use(hour)), 0, use(hour) - 20, 20];
+    },
   ],
   [
     'a load that names no direction',
