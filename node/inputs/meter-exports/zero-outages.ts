@@ -40,13 +40,15 @@ function listOpposite({ columns }: ProfileFile, own: Column): Column[] {
 }
 
 /** What flows the other way: in columns of that direction, or as the other sign of `compared`. */
-function readOpposite(file: ProfileFile, compared: readonly Column[]): Series[] {
+function readOpposite(file: ProfileFile, compared: readonly Column[], isGridFlow: boolean): Series[] {
   const own = file.columns[compared[0]!.index]!;
   const unit = isPower(own.unit) ? undefined : own.unit;
   const signed = compared.map(({ index }) => file.columns[index]!).filter(({ isSigned }) => isSigned);
 
+  // PV takes nothing from a load.
+  const directed = isGridFlow ? listOpposite(file, own) : [];
   return [
-    ...listOpposite(file, own).flatMap((column) => readSum(file, [column], unit) ?? []),
+    ...directed.flatMap((column) => readSum(file, [column], unit) ?? []),
     ...signed.flatMap((column) => readSum(file, [column], unit, isFeed(own) ? 'import' : 'export') ?? []),
   ];
 }
@@ -56,7 +58,7 @@ export function listOutages(
   file: ProfileFile,
   counted: readonly Column[],
   others: readonly Column[],
-  mayBeNetted = true,
+  isGridFlow = true,
 ): Period[] {
   const sums = readSums(file, counted, others);
   if (sums === undefined) return [];
@@ -90,10 +92,10 @@ export function listOutages(
   const isIdle = (time: Period) =>
     overlaps(time, periodOf(own)) && measure(own, time.startMs, time.endMs).wh === 0;
   const idle = intervalsOf(other).filter(isIdle);
-  if (idle.length === 0 || !mayBeNetted) return joinPeriods(idle).filter(lacksEnergy);
+  if (idle.length === 0) return [];
 
   // A battery on one phase feeds in what the others draw, also at night.
-  const opposite = readOpposite(file, [...counted, ...others]);
+  const opposite = readOpposite(file, [...counted, ...others], isGridFlow);
   const measureBackWh = ({ startMs, endMs }: Period) =>
     sumBy(opposite, (series) => measure(series, startMs, endMs).wh);
   const unexplained = idle.filter(

@@ -1,5 +1,4 @@
 /** Signs that a meter's files do not hold its energy. Only the files and readings of the billed time are judged. */
-import { basename } from 'node:path';
 import { findPowerMismatch } from '../../inputs/meter-exports/power-check.ts';
 import type { FilledSeries } from '../../inputs/meter-exports/register-gaps.ts';
 import {
@@ -23,7 +22,7 @@ import {
   describeOmittedColumns,
   describeSolarDraw,
 } from './direction-faults.ts';
-import { type Fault, formatEntry, NAMELESS_REMEDY, selectFiles } from './meter-entries.ts';
+import { type Fault, formatEntry, NAMELESS_REMEDY, nameFile, selectFiles } from './meter-entries.ts';
 import { intersect } from './spans.ts';
 
 type BilledFlow = FilledSeries & DirectedFlow;
@@ -97,8 +96,8 @@ function describeZeros(flow: BilledFlow, timeZone: string): Fault | undefined {
 
   // The other months' files may be sound. No entry takes both directions from a net flow.
   const ifFaulty = isNet
-    ? 'start the headings of its other columns of energy with #'
-    : `append ${format({ files: basename(path), [`${channel}Column`]: columns })}`;
+    ? 'correct those cells, or empty them to leave a gap'
+    : `append ${format({ files: nameFile(file), [`${channel}Column`]: columns })}`;
   return {
     problem: `the ${flow.name} is zero from ${from} to ${to}, although there is energy in ${listOf(columns)}; download ${path} again`,
     remedy: `if the zeros stay and are right, as when the meter nets its phases, append ${format({ checkTotals: false })} to "meterChoices"; if they are a fault, ${ifFaulty}`,

@@ -18,7 +18,7 @@ export const selectFiles = (files: readonly FileSeries[], period: Period): FileS
   files.filter(({ series }) => sliceSeries(series, period));
 
 /** Other members' folders may have files of the same name. */
-const nameFile = ({ origin }: FileSeries): string =>
+export const nameFile = ({ origin }: FileSeries): string =>
   `${basename(dirname(origin!.path))}/${basename(origin!.path)}`;
 
 /** The key `layout` of an entry for these files. */

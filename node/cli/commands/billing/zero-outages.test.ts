@@ -91,6 +91,8 @@ it.each([
 
 it("applies the choice of the power to no other month's file", () => {
   const [, power] = listEntries(startJune(writeWithPower(during(DAY, 0))).read().stop);
+  expect(power.files).toBe('d/flat-2026-06.csv');
+
   const lane = startJune(writeWithPower(during(DAY, 0)), {}, { meterChoices: [power] });
   const toCells = (hour) => [kwh(use(hour)), during([800, 824], 0)(hour)];
   lane.write('d/flat-2026-07.csv', writeRows('Bezug (kWh),Bezug (W)', toCells, [JUNE, BOTH]));
@@ -109,15 +111,19 @@ it('reports empty cells beside power as a gap', () => {
 /** 9 kWh a day. */
 const sun = (hour) => [100, 400, 900, 1300, 1800, 1800, 1300, 900, 400, 100][(hour % 24) - 7] ?? 0;
 
-it('finds zeros in the export beside a net flow, and then reads both directions from it', () => {
+it('finds zeros in the export beside a net flow, and offers no choice of it', () => {
   const draw = (hour) => (sun(hour) ? 0 : 500 + (hour % 7));
-  const toCells = (hour) => [kwh(draw(hour)), kwh(isIn(hour, DAY) ? 0 : sun(hour)), draw(hour) - sun(hour)];
-  const read = (headings) => startJune(writeRows(`${headings},Power (W)`, toCells)).read();
+  function read(faulty) {
+    const toCells = (hour) => [
+      kwh(draw(hour)),
+      isIn(hour, DAY) ? faulty : kwh(sun(hour)),
+      draw(hour) - sun(hour),
+    ];
+    return startJune(writeRows('Import (kWh),Export (kWh),Power (W)', toCells)).read();
+  }
 
-  expect(read('Import (kWh),Export (kWh)').stop).toMatch(
-    /export.* is zero from .* to 2026-06-12 07:00.*with #/,
-  );
-  expect(read('#Import (kWh),#Export (kWh)').totals.members[0].exportWh).toBe(30 * 9000);
+  expect(read(0).stop).toMatch(/export.* is zero from .* to 2026-06-12 07:00.*or empty them/);
+  expect(read('').stop).toContain('no export of meter flat from 2026-06-11 00:00');
 });
 
 it('lets no PV explain zeros in the load', () => {
@@ -155,6 +161,14 @@ it.each([
       return sun(hour)
         ? [0, kwh(2 * sun(hour)), -sun(hour), -sun(hour)]
         : [kwh(use(hour)), 0, use(hour) - 20, 20];
+    },
+  ],
+  [
+    'netted phases that are read as load and PV',
+    'Consumption (kWh),Production (kWh),Consumption L1 (W),Consumption L2 (W)',
+    (hour) => {
+      const netWh = use(hour) - sun(hour);
+      return [kwh(Math.max(0, netWh)), kwh(Math.max(0, -netWh)), Math.max(0, netWh - 60), 60];
     },
   ],
   [
