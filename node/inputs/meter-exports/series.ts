@@ -102,8 +102,6 @@ export interface FileSeries {
 /** A time of zeros in which these other columns of the same flow have energy. */
 export interface ZeroOutage extends Period {
   readonly columns: readonly string[];
-  /** Whether they hold both directions. */
-  readonly isNet: boolean;
 }
 
 export const isoTime = (utcMs: number): string => new Date(utcMs).toISOString().replace('.000Z', 'Z');

@@ -159,7 +159,7 @@ export function listZeroOutages({ file, columns, channel }: FilePart): ZeroOutag
     const others = form.map(takeSide);
     if (!agree(file, others, counted)) return [];
 
-    const source = { columns: form.map(({ name }) => name), isNet: form.some(({ isSigned }) => isSigned) };
-    return listOutages(file, counted, others, isGridFlow).map((period) => ({ ...period, ...source }));
+    const names = form.map(({ name }) => name);
+    return listOutages(file, counted, others, isGridFlow).map((period) => ({ ...period, columns: names }));
   });
 }

@@ -22,7 +22,7 @@ import {
   describeOmittedColumns,
   describeSolarDraw,
 } from './direction-faults.ts';
-import { type Fault, formatEntry, NAMELESS_REMEDY, nameFile, selectFiles } from './meter-entries.ts';
+import { type Fault, formatEntry, NAMELESS_REMEDY, selectFiles } from './meter-entries.ts';
 import { intersect } from './spans.ts';
 
 type BilledFlow = FilledSeries & DirectedFlow;
@@ -89,18 +89,15 @@ function describeZeros(flow: BilledFlow, timeZone: string): Fault | undefined {
     .find((outage) => billsZeros(flow, outage.file, outage));
   if (found === undefined) return undefined;
 
-  const { file, columns, isNet } = found;
+  const { file, columns } = found;
   const [from, to] = [found.startMs, found.endMs].map((ms) => minuteText(ms, timeZone));
-  const { path, layout, channel } = file.origin!;
-  const format = (keys: object) => formatEntry(flow.saved, file, { layout, ...keys });
+  const { path, layout } = file.origin!;
 
-  // The other months' files may be sound. No entry takes both directions from a net flow.
-  const ifFaulty = isNet
-    ? 'correct those cells, or empty them to leave a gap'
-    : `append ${format({ files: nameFile(file), [`${channel}Column`]: columns })}`;
+  // A choice of the other columns is not offered, because it could reach the sound files of other months.
+  const keepZeros = formatEntry(flow.saved, file, { layout, checkTotals: false });
   return {
     problem: `the ${flow.name} is zero from ${from} to ${to}, although there is energy in ${listOf(columns)}; download ${path} again`,
-    remedy: `if the zeros stay and are right, as when the meter nets its phases, append ${format({ checkTotals: false })} to "meterChoices"; if they are a fault, ${ifFaulty}`,
+    remedy: `if the zeros stay, correct those cells, or empty them to leave a gap; if they are right, as when the meter nets its phases, append ${keepZeros} to "meterChoices"`,
   };
 }
 

@@ -1,5 +1,5 @@
 /** The entries of `meterChoices` that stops and questions print. */
-import { basename, dirname } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 import type { SavedMeter } from '../../inputs/community/file/saved-meters.ts';
 import { patternFor } from '../../inputs/meter-exports/choices.ts';
 import type { MeterChoice } from '../../inputs/meter-exports/meter-choices.ts';
@@ -18,8 +18,8 @@ export const selectFiles = (files: readonly FileSeries[], period: Period): FileS
   files.filter(({ series }) => sliceSeries(series, period));
 
 /** Other members' folders may have files of the same name. */
-export const nameFile = ({ origin }: FileSeries): string =>
-  `${basename(dirname(origin!.path))}/${basename(origin!.path)}`;
+const nameFile = ({ origin }: FileSeries): string =>
+  `${basename(dirname(resolve(origin!.path)))}/${basename(origin!.path)}`;
 
 /** The key `layout` of an entry for these files. */
 export function nameLayouts(files: readonly FileSeries[]): MeterChoice['layout'] {

@@ -1,7 +1,6 @@
 /** A month of one flow in two forms, in which one day is less than their tolerance. */
 import { expect, it } from 'vitest';
 import {
-  BOTH,
   choose,
   closesWith,
   isIn,
@@ -68,9 +67,9 @@ it.each([
   for (const hours of [[240, 243], DAY])
     expect(startJune(writeZeros(hours)).read().stop).toContain('is zero from 2026-06-11 00:00');
 
-  const [zeros, complete] = listEntries(startJune(writeZeros(DAY)).read().stop);
+  const [zeros] = listEntries(startJune(writeZeros(DAY)).read().stop);
   const readWith = (entry) => startJune(writeZeros(DAY), {}, { meterChoices: [entry] }).read();
-  expect(readWith(complete)).toMatchObject(closesWith(TRUE_WH));
+  expect(readWith({ meter: 'flat', importColumn: otherNames })).toMatchObject(closesWith(TRUE_WH));
   expect(readWith(zeros)).toMatchObject(closesWith(TRUE_WH - 9600));
 });
 
@@ -89,17 +88,6 @@ it.each([
   expect(lane.read()).toMatchObject(expected);
 });
 
-it("applies the choice of the power to no other month's file", () => {
-  const [, power] = listEntries(startJune(writeWithPower(during(DAY, 0))).read().stop);
-  expect(power.files).toBe('d/flat-2026-06.csv');
-
-  const lane = startJune(writeWithPower(during(DAY, 0)), {}, { meterChoices: [power] });
-  const toCells = (hour) => [kwh(use(hour)), during([800, 824], 0)(hour)];
-  lane.write('d/flat-2026-07.csv', writeRows('Bezug (kWh),Bezug (W)', toCells, [JUNE, BOTH]));
-
-  expect(lane.read(undefined, '2026-07')).toMatchObject(closesWith(297_680));
-});
-
 it('reports empty cells beside power as a gap', () => {
   const file = writeRows('Bezug (kWh),Bezug (W)', (hour) => [
     isIn(hour, DAY) ? '' : kwh(use(hour)),
@@ -111,7 +99,7 @@ it('reports empty cells beside power as a gap', () => {
 /** 9 kWh a day. */
 const sun = (hour) => [100, 400, 900, 1300, 1800, 1800, 1300, 900, 400, 100][(hour % 24) - 7] ?? 0;
 
-it('finds zeros in the export beside a net flow, and offers no choice of it', () => {
+it('finds zeros in the export beside a net flow', () => {
   const draw = (hour) => (sun(hour) ? 0 : 500 + (hour % 7));
   function read(faulty) {
     const toCells = (hour) => [
@@ -139,8 +127,8 @@ it("asks only about the faulty meter of a file, and takes that meter's answer", 
   const read = (meter, keys = {}) => startJune(file, { meter }, keys).read();
 
   expect(read('Flat 2').stop).not.toContain('is zero');
-  const [, complete] = listEntries(read('Flat 1').stop);
-  expect(read('Flat 1', { meterChoices: [complete] })).toMatchObject(closesWith(TRUE_WH));
+  const meterChoices = listEntries(read('Flat 1').stop);
+  expect(read('Flat 1', { meterChoices })).toMatchObject(closesWith(TRUE_WH - 9600));
 });
 
 const isEvening = (hour) => hour % 24 >= 19 || hour % 24 < 2;
