@@ -164,21 +164,21 @@ export const PANELS: readonly Panel[] = [
     text: 'CPU seconds per second',
     unit: 'percentunit',
     width: 8,
-    queries: [[BY_NODE, 'rate(wattmesh_process_cpu_seconds_total[5m])']],
+    queries: [[BY_NODE, 'rate(process_cpu_seconds_total[5m])']],
   },
   {
     title: 'Memory by node',
     text: 'Resident',
     unit: 'bytes',
     width: 8,
-    queries: [[BY_NODE, 'wattmesh_process_resident_memory_bytes']],
+    queries: [[BY_NODE, 'process_resident_memory_bytes']],
   },
   {
     title: 'Event loop',
     text: '99th percentile lag',
     unit: 's',
     width: 8,
-    queries: [[BY_NODE, 'wattmesh_nodejs_eventloop_lag_p99_seconds']],
+    queries: [[BY_NODE, 'nodejs_eventloop_lag_p99_seconds']],
   },
 ];
 
@@ -202,7 +202,7 @@ const VARIABLES = [
 ];
 
 const selectJob = (expression: string): string =>
-  expression.replace(/\b(?:up|wattmesh_\w+)\b/g, (metric) => `${metric}{job="$job"}`);
+  expression.replace(/\b(?:up|(?:wattmesh|process|nodejs)_\w+)\b/g, (metric) => `${metric}{job="$job"}`);
 
 /** Lays out panels from left to right, starting a new row when one does not fit. */
 function placed(): object[] {

@@ -120,8 +120,8 @@ export function createView({ target, honest }: ViewOptions): TargetView {
     peer: async (peerId) =>
       (await timed(call('net_peers', {}))).find((peer) => peer.peerId === peerId) ?? null,
     peerIds: async () => (await call('net_peers', {})).map(({ peerId }) => peerId),
-    rssMiB: async () => (await metric(target.rpc, 'wattmesh_process_resident_memory_bytes')) / MIB,
-    cpuMs: async () => (await metric(target.rpc, 'wattmesh_process_cpu_seconds_total')) * 1000,
+    rssMiB: async () => (await metric(target.rpc, 'process_resident_memory_bytes')) / MIB,
+    cpuMs: async () => (await metric(target.rpc, 'process_cpu_seconds_total')) * 1000,
     knowsTransaction: async (id) => (await found(call('tx_get', { id }))) !== null,
     async hasMainBlock(hash) {
       const block = await found(call('chain_getBlock', { hash }));
