@@ -13,8 +13,6 @@ import { readExample } from './testing/fake-node.ts';
 import { enterSandbox, runTyped, writeFiles } from './testing/sandbox.ts';
 
 const ORDER = { side: 'buy', energyWh: 100, limitMicroEurPerKwh: 150_000 };
-/** Above the largest process id of Linux and macOS, and no multiple of four, as those of Windows are. */
-const DEAD_PID = 2 ** 22 + 1;
 
 beforeEach(enterSandbox);
 afterEach(() => clearMark('home', 'held'));
@@ -187,25 +185,13 @@ it("takes a container's volume, and a folder with only the token, for the node's
   expect(node.stops).toHaveLength(2);
 });
 
-describe('a node of 0.12.0', () => {
-  const OLD = { provesToken: undefined, origin: undefined };
+it('asks for the proof also if the running file of a killed node announces none', async () => {
+  const node = await startNode({ provesToken: undefined, origin: undefined });
+  await node.kill();
+  const stranger = await listen(new URL(node.url).port, (_, response) => response.end('{}'));
+  await setMark('home', 'held');
 
-  it('gets the token while it holds the folder, and only at its recorded address', async () => {
-    const node = await startNode(OLD);
-    const proxy = await listen(0, relayTo(node.url));
-    expect(await runTyped('mine stop --data-dir home')).toMatchObject({ code: 3 });
-
-    await setMark('home', 'held');
-    expect(await runTyped(`mine stop --data-dir home --rpc ${proxy.url}`)).toMatchObject({ code: 3 });
-    expect(await runTyped('mine stop --data-dir home')).toMatchObject({ code: 0 });
-    expect([node.stops.length, proxy.heard]).toEqual([1, '']);
-  });
-
-  it('gets nothing after a kill, while the next start waits for its password', async () => {
-    const node = await startNode({ ...OLD, pid: DEAD_PID });
-    await setMark('home', 'held');
-
-    expect(await runTyped('mine stop --data-dir home')).toMatchObject({ code: 3 });
-    expect(node.stops).toEqual([]);
-  });
+  expect(await runTyped('mine stop --data-dir home')).toMatchObject({ code: 3 });
+  expect(stranger.heard).toContain('rpc_proveToken');
+  expect(stranger.heard).not.toMatch(node.secrets);
 });

@@ -16,7 +16,7 @@ async function askNode({ name, url }: NodeAddress): Promise<NodeRefusal[]> {
     const refused = await clientOf({ url, timeoutMs: ANSWER_LIMIT_MS }).call('chain_getRefusedBlocks');
     return refused.flatMap((each) => (each.warns && each.source === 'peer' ? { ...each, node: name } : []));
   } catch (error) {
-    // The status shows a silent node itself, and the previous release keeps no refusals.
+    // The status shows a silent node itself.
     if (error instanceof WattmeshError) return [];
     throw error;
   }

@@ -6,12 +6,11 @@ import { shellWord } from '../../node/platform/util/shell-word.ts';
 import { usageError } from '../../node/platform/util/usage-error.ts';
 import { raceSignal } from '../setup/wait.ts';
 import { liftAutomaticBans } from './bans.ts';
-import { type Build, locateNodeScript, prepareBuild, readBuild, requireFit } from './builds.ts';
-import { requireStoppedNode, shutDownNode, startStoppedNode } from './control.ts';
+import { type Build, prepareBuild, readBuild, requireFit } from './builds.ts';
+import { requireStoppedNode, startStoppedNode } from './control.ts';
 import type { StartOptions } from './launcher.ts';
 import { readPacedMark } from './paced-mark.ts';
 import { readChosenBuild, readNodeProcess, type Testnet, writeChosenBuild } from './state.ts';
-import { STOP_GRACE_MS } from './up.ts';
 
 /** A command that owns no testnet knows only the mark, so the owner checks again. Throws USAGE, BUILD_MISSING. */
 async function makeReady({ dir }: Testnet, build: Build, options: StartOptions): Promise<void> {
@@ -21,17 +20,6 @@ async function makeReady({ dir }: Testnet, build: Build, options: StartOptions):
     isSingleProcess: mark?.singleProcess === true || options.singleProcess !== undefined,
   });
   await raceSignal(prepareBuild(build, options.onNote), options.signal);
-}
-
-/** A supervisor of release 0.12.0 or earlier starts its own build, whatever was chosen. Throws USAGE. */
-async function requireStartedOn(testnet: Testnet, name: string, { root }: Build): Promise<void> {
-  if (readNodeProcess(testnet.dir, name)?.script === locateNodeScript(root)) return;
-
-  await shutDownNode(testnet, name, STOP_GRACE_MS);
-  throw usageError(
-    `the testnet's supervisor is of an earlier release, and cannot start ${name} on another build`,
-    `stop the testnet, and resume it with this release: wattmesh testnet up --dir ${shellWord(testnet.dir)}`,
-  );
 }
 
 /** Whoever runs the command from another checkout may expect the node to run that one. */
@@ -71,7 +59,6 @@ export async function restartNode(
   try {
     const url = await startStoppedNode(testnet, name, options);
     if (build === null) noteSupervisorBuild(testnet, name, options);
-    else await requireStartedOn(testnet, name, build);
     return url;
   } catch (error) {
     writeChosenBuild(testnet.dir, name, earlier);

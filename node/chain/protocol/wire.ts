@@ -33,9 +33,9 @@ export const HeadersRequest = new ContainerType(
   { locator: new ListCompositeType(Bytes32, MAX_LOCATOR), limit: Uint16 },
   { typeName: 'HeadersRequest' },
 );
-/** A `limit` that also requests the witness's side branch. Release 0.1.0 reads it as `MAX_HEADERS`. */
+/** A `limit` that also requests the witness's side branch. */
 export const LIMIT_WITH_WITNESS = MAX_HEADERS + 1;
-/** A `limit` that requests the branch of the witness instead of the main chain. Older releases answer with the latter. */
+/** A `limit` that requests the branch of the witness instead of the main chain. */
 export const LIMIT_ALONG_WITNESS = MAX_HEADERS + 2;
 export const HeadersAnswer = new ListCompositeType(SignedHeader, MAX_HEADERS);
 export const BlocksRequest = new ListCompositeType(Bytes32, MAX_BLOCKS);

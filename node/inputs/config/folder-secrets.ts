@@ -49,12 +49,10 @@ async function explainRefusal(
     );
   }
   if (isRecorded || (running === null && existsSync(dataFolder(dataDir).config))) {
-    const isOld = running !== null && !running.provesToken;
-    const forOld = isOld ? '\na node of 0.12.0 in a container, or an older one, needs --rpc instead' : '';
     return refuse(
       dataDir,
       `no node is running in ${dataDir}: the program at ${url} is not its node`,
-      `start it: wattmesh start ${here}${forOld}`,
+      `start it: wattmesh start ${here}`,
     );
   }
   return refuse(
@@ -86,14 +84,10 @@ async function isOwnNode(
   token: string,
   listener: Listener,
 ): Promise<boolean> {
-  const isRecorded = running?.url === listener.url;
-
   // A copy has the token of its original, but no running file. A folder without settings only supplies the token.
   if (running === null && existsSync(dataFolder(dataDir).config)) return false;
-  if (running === null || running.provesToken) return askForProof(listener, token, isRecorded);
 
-  // 0.12.0 gives no proof. The mark may be that of a later start, which waits for its password.
-  return isRecorded && isProcessAlive(running) && hasMark(dataDir, 'held');
+  return askForProof(listener, token, running?.url === listener.url);
 }
 
 /** The folder's token, guarded; null if there is none to read. */

@@ -15,7 +15,7 @@ const RunningFile = z.object({
   host: z.string().optional(),
   startedMs: z.int(),
   peerId: z.string(),
-  /** The node answers `rpc_proveToken`, and always looks for a stop request. Absent up to 0.12.0, like `origin`. */
+  /** Without it, a command of 0.13.0 sends the token unproven. Absent up to 0.12.0, like `origin`. */
   provesToken: z.boolean().optional(),
   /** The data folder as the node sees it. */
   origin: FolderIdentity.optional(),

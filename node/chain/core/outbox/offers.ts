@@ -212,8 +212,7 @@ function noteVerdict(
   verdict: Violation | null | undefined,
 ): void {
   const submission = machine.submissions.get(entry);
-  // An older peer says this of a cancellation whose order or reveal still waits.
-  if (verdict === null || verdict?.code === 'ORDER_NOT_OPEN') {
+  if (verdict === null) {
     if (submission !== undefined) submission.answerByMs = 0;
     return;
   }

@@ -13,15 +13,13 @@ const refuseBalances = (code) => ({
 });
 
 it.each([
-  ['chain block 42', 'RPC_INVALID_PARAMS', 'the node runs an earlier release'],
-  ['chain show 42', 'RPC_INVALID_PARAMS', 'the node runs an earlier release'],
-  ['chain block 42', 'RECEIPTS_MISSING', 'the node says no'],
-  ['chain show 42', 'HISTORY_NOT_KEPT', 'the node says no'],
-])('%s shows the block after %s, and says what is missing', async (typed, code, reason) => {
+  ['chain block 42', 'RECEIPTS_MISSING'],
+  ['chain show 42', 'HISTORY_NOT_KEPT'],
+])('%s shows the block after %s, and says what is missing', async (typed, code) => {
   const { out, err } = await ask(typed, refuseBalances(code));
 
   expect(out).toContain(hash);
-  expect(err).toBe(`note: the balance changes are not shown: ${reason}\n`);
+  expect(err).toBe('note: the balance changes are not shown: the node says no\n');
 });
 
 it.each([

@@ -24,9 +24,8 @@ const HASH_LIKE = /^(?:0\d{3,}|\d{10,})$/;
 
 export const namesHeight = (text: string): boolean => parseHeight(text) !== null && !HASH_LIKE.test(text);
 
-/** A node that knows no such parameter, lacks earlier records, or finds the answer too long still has the block. */
+/** A node that lacks earlier records, or finds the answer too long still has the block. */
 const BALANCE_FAILURES = [
-  'RPC_INVALID_PARAMS',
   'HISTORY_NOT_KEPT',
   'BLOCK_NOT_FOUND',
   'RECEIPTS_MISSING',
@@ -45,9 +44,7 @@ export async function readBlockWithBalances(
     if (!hasCode(error, ...BALANCE_FAILURES)) throw error;
 
     const block = await client.call('chain_getBlock', params);
-    const isOlder = hasCode(error, 'RPC_INVALID_PARAMS');
-    const reason = isOlder ? 'the node runs an earlier release' : (error as Error).message;
-    printNote(`note: the balance changes are not shown: ${reason}`);
+    printNote(`note: the balance changes are not shown: ${(error as Error).message}`);
     return block;
   }
 }

@@ -8,6 +8,9 @@ import { clearMark, hasMark, pauseStart, setMark } from '../../../inputs/config/
 import { ask, failWith, markRunning, NODE_URL, runWithNodes } from '../../testing/fake-node.ts';
 import { enterSandbox, runTyped, writeFiles } from '../../testing/sandbox.ts';
 
+/** Above the largest process id of Linux and macOS, and no multiple of four, as those of Windows are. */
+const DEAD_PID = 2 ** 22 + 1;
+
 beforeEach(enterSandbox);
 beforeEach(() => writeFiles({ 'home/node.json': {} }));
 afterEach(async () => {
@@ -86,21 +89,29 @@ describe('stop', () => {
     expect(await stopping).toMatchObject({ code: 0, out: expect.stringContaining('has stopped answering') });
   });
 
+  function stopKilled(host, node_info) {
+    writeFiles({
+      'home/running.json': { url: NODE_URL, p2p: [], pid: DEAD_PID, host, startedMs: 0, peerId: 'home' },
+    });
+    return runWithNodes('stop --data-dir home', { node_info });
+  }
+
   it.each([
     ['nothing answers', failWith('NODE_UNREACHABLE')],
     ['a private node has its port', failWith('RPC_UNAUTHORISED')],
     ['an open node has its port', { peerId: 'other' }],
-  ])('finds the folder of a killed node free if %s, but not that of a container', async (_, node_info) => {
-    const stopOn = (host) => {
-      writeFiles({
-        'home/running.json': { url: NODE_URL, p2p: [], pid: 1, host, startedMs: 0, peerId: 'home' },
-      });
-      return runWithNodes('stop --data-dir home', { node_info });
-    };
-
+  ])('finds the folder of a killed node free if %s', async (_, node_info) => {
     const out = `No node is running in ${resolve('home')}.\n`;
-    expect(await stopOn(hostname())).toMatchObject({ code: 0, calls: [], out });
-    expect(await stopOn('a-container')).toMatchObject({ code: 3, calls: [], out: '' });
+    expect(await stopKilled(hostname(), node_info)).toMatchObject({ code: 0, calls: [], out });
+  });
+
+  it("does not call a container's folder free, and leaves no request in it", async () => {
+    expect(await stopKilled('a-container', { peerId: 'other' })).toMatchObject({
+      code: 3,
+      calls: [],
+      out: '',
+    });
+    expect(existsSync('home/stop-request')).toBe(false);
   });
 
   it("stops a container's node at its address", async () => {

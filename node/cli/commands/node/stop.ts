@@ -77,7 +77,7 @@ function requestStop(dataDir: string): void {
   if (!existsSync(stopRequest)) writeAsOwner(dataDir, () => writeFileAtomic(stopRequest, ''));
 }
 
-/** JSON-RPC comes first, because a node of 0.12.0 looks for the file only until it has started. */
+/** JSON-RPC comes first, because a full disk may have no room for the file. */
 async function stopInFolder(dataDir: string, options: NodeOptions): Promise<string> {
   const { stopRequest } = dataFolder(dataDir);
   let isAsked = false;
@@ -127,7 +127,7 @@ async function stopByRequest(dataDir: string, options: NodeOptions): Promise<boo
   return true;
 }
 
-/** A folder with a running file but no mark is a killed node's, a container's, or a copy of one of 0.12.0. */
+/** A folder with a running file but no mark is a killed node's or a container's. */
 async function stopUnmarked(dataDir: string, running: RunningFile, options: NodeOptions): Promise<string> {
   // Another node may have taken the port of a killed one.
   const isAnswering =
@@ -135,7 +135,7 @@ async function stopUnmarked(dataDir: string, running: RunningFile, options: Node
   if (isAnswering) return stopAtAddress(await findNode(options, { ownByDefault: true }), options);
 
   const isHere = running.host === hostname();
-  const mayRun = running.provesToken && (!isHere || isProcessAlive(running));
+  const mayRun = !isHere || isProcessAlive(running);
   if (mayRun && (await stopByRequest(dataDir, options)))
     return `The node in ${dataDir} has stopped answering.`;
   if (isHere) return describeStopped(dataDir);

@@ -32,7 +32,7 @@ export type PublicTerms = z.infer<typeof PublicTerms>;
 
 export const MAX_SHARED_SEEDS = 8;
 
-/** Sent in one message with the public terms. Earlier releases send none. */
+/** Sent in one message with the public terms. */
 export const SharedSeeds = z.object({
   seeds: z.array(z.string().regex(/^[\w/.:-]{1,256}$/)).max(MAX_SHARED_SEEDS),
 });

@@ -108,25 +108,25 @@ it('prints the fork, both builds and any refusal if a node cannot trace', async 
     isResolved: false,
   };
   const current = callersOf({ ...split.access(0), refusedBlocks: () => [refusal] });
-  const earlier = failing(
-    callersOf({ ...split.access(3), version: '0.12.0', build: undefined }),
-    ['chain_traceBlock', 'chain_getRefusedBlocks'],
-    'RPC_METHOD_NOT_FOUND',
+  const pruned = failing(
+    callersOf({ ...split.access(3), version: '1.1.0', build: undefined }),
+    ['chain_traceBlock'],
+    'HISTORY_NOT_KEPT',
   );
 
-  expect(await compareAsJson(current, earlier)).toMatchObject({
+  expect(await compareAsJson(current, pruned)).toMatchObject({
     code: 10,
     outcome: 'untraced',
-    nodes: [{ build: '1.0.0+aaaaaaaa', refusedBlocks: [{ hash }] }, { build: '0.12.0' }],
+    nodes: [{ build: '1.0.0+aaaaaaaa', refusedBlocks: [{ hash }] }, { build: '1.1.0' }],
     lastShared: { hash: split.shared.idHex },
-    untraced: [{ node: 'n04', code: 'RPC_METHOD_NOT_FOUND' }, { node: 'n04' }],
+    untraced: [{ node: 'n04', code: 'HISTORY_NOT_KEPT' }, { node: 'n04' }],
   });
 
-  const { out } = await compare(current, earlier);
+  const { out } = await compare(current, pruned);
   expect(out).toContain(`the cause is unknown: after block ${split.shared.height} (`);
-  expect(out).toMatch(/^n01 +1\.0\.0\+aaaaaaaa .*\nn04 +0\.12\.0 /m);
+  expect(out).toMatch(/^n01 +1\.0\.0\+aaaaaaaa .*\nn04 +1\.1\.0 /m);
   expect(out).toMatch(new RegExp(`^n01 refused block ${height} .*BLOCK_STATE_ROOT`, 'm'));
-  expect(out.match(/n04 cannot trace blocks, because its build 0\.12\.0 lacks/g)).toHaveLength(1);
+  expect(out).toMatch(/^n04 cannot trace block \d+ .*: planted \(HISTORY_NOT_KEPT\)\.$/m);
 });
 
 it('lets a new block arrive before it calls a node behind', async () => {

@@ -1,7 +1,7 @@
 /** Finds the first block on which two nodes disagree. Each node traces with its own rules; this only compares. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ParamsInput, Result } from '../../../../daemon/rpc/schema/methods.ts';
-import { hasCode, ignoreCodes, WattmeshError } from '../../../../platform/util/errors.ts';
+import { hasCode, WattmeshError } from '../../../../platform/util/errors.ts';
 import type { Trace } from '../trace.ts';
 import { type Difference, haveSameViolation, listDifferences, type Verdict } from './differences.ts';
 import { type Fork, findFork, mapBoth } from './fork.ts';
@@ -49,11 +49,6 @@ const IN_FLIGHT_BLOCKS = 2;
 const IN_FLIGHT_RETRIES = 3;
 
 const otherSide = (side: Side): Side => (side === 0 ? 1 : 0);
-
-/** An earlier release has no list of refused blocks. It cannot trace either, which the comparison reports. */
-async function readRefusals({ client }: ComparedNode): Promise<Refusal[]> {
-  return (await client.call('chain_getRefusedBlocks').catch(ignoreCodes('RPC_METHOD_NOT_FOUND'))) ?? [];
-}
 
 /** Returns the node's error, and throws that of the connection. A busy node is asked again until the timeout. */
 async function requestTrace(
@@ -178,7 +173,7 @@ export async function compareNodes(
   { depth, timeoutMs }: { depth: number; timeoutMs: number },
 ): Promise<Comparison> {
   const fork = await findSettledFork(nodes, depth);
-  const refusals = await mapBoth(nodes, readRefusals);
+  const refusals = await mapBoth(nodes, ({ client }) => client.call('chain_getRefusedBlocks'));
   const found = await findDisagreement(nodes, listSuspects(fork, refusals), timeoutMs);
 
   const outcome = found.disagreement === null ? decideOutcome(fork, found.gaps) : 'disagree';

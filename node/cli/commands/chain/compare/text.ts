@@ -202,11 +202,7 @@ function describeUntraced(report: Report): Paragraph[] {
 }
 
 function describeGap({ nodes }: Report, { block, side, error }: Gap): string {
-  const { name, build } = nodes[side];
-  if (error.code === 'RPC_METHOD_NOT_FOUND') {
-    return `${name} cannot trace blocks, because its build ${build} lacks chain_traceBlock. Upgrade it, or compare with another node.`;
-  }
-
+  const { name } = nodes[side];
   const what = `${block.isOnChain ? '' : 'the refused '}${nameBlock(block)}`;
   const advice = error.code === 'RPC_INTERNAL' ? '; its log has the cause' : '';
   return `${name} cannot trace ${what}: ${error.message} (${error.code})${advice}.`;
