@@ -1,6 +1,6 @@
 /**
  * Installs the package as users do, each time into an empty folder: from the tarball, from git, and globally from git.
- * Each installation writes invoices. The tarball's also runs the test kit, a small testnet, and `wattmesh dev` until a meter reading.
+ * Each installation writes invoices. The tarball's also runs the test kit, and `wattmesh dev` until a meter reading.
  *
  * Usage: node scripts/packed.mjs [--route tarball|git|global] [--runners] [--full] [--into DIR]   (exit code 7 when a check fails)
  *
@@ -29,7 +29,6 @@ import { readArguments } from './arguments.mjs';
 const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 const LIMIT_MS = 120_000;
 const LOOK_EVERY_MS = 500;
-const SMALL_TESTNET = 'testnet run --miners 2 --prosumers 1 --steps 1 --warm-up-days 0 --seed 90901';
 
 function say(text) {
   process.stdout.write(`${text}\n`);
@@ -231,7 +230,6 @@ async function main() {
       mkdirSync(folder, { recursive: true });
       const command = ROUTES[route](folder);
       if (route === 'tarball') await tryDev(folder, command);
-      if (route === 'tarball') run(folder, ...command, ...SMALL_TESTNET.split(' '));
       if (route === 'tarball' && values.runners) tryRunners(folder);
       tryInvoices(folder, command);
       if (values.full) run(folder, ...command, 'testnet', 'run', '--steps', '2');

@@ -25,11 +25,11 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      # Every job runs `tools` and `install` itself, and `first-run` includes `tarball`.
+      # Every job runs `tools` and `install` itself.
       - id: list
         shell: bash
         run: |
-          stages=$(.ci/run --list ${KIND:+"$KIND"} | jq -Rnc '[inputs] - ["tools", "install", "tarball"]')
+          stages=$(.ci/run --list ${KIND:+"$KIND"} | jq -Rnc '[inputs] - ["tools", "install"]')
           echo "stages=$stages" >>"$GITHUB_OUTPUT"
         env:
           KIND: ${{ inputs.kind }}

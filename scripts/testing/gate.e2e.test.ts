@@ -21,14 +21,13 @@ stage_hang() {
 }
 `;
 
-function runGate(argv, { turn = 0, limitS = 60, gate = 'first' } = {}) {
+function runGate(argv, { limitS = 60, gate = 'first' } = {}) {
   const root = mkdtempSync(join(tmpdir(), 'wattmesh-gate-'));
   onTestFinished(() => rmSync(root, { recursive: true }));
 
   const [head, tail] = readFileSync(new URL('../../.ci/run', import.meta.url), 'utf8').split(/^(?=case )/m);
   mkdirSync(join(root, '.ci'));
   writeFileSync(join(root, '.ci/run'), `${head}${STAGES}GATE=(${gate})\n${tail}`);
-  writeFileSync(join(root, '.ci/turn'), `${turn}\n`);
 
   const env = { ...process.env, CI_STAGE_LIMIT_S: String(limitS) };
   const { status, stdout } = spawnSync('bash', ['.ci/run', ...argv], { cwd: root, env, encoding: 'utf8' });
@@ -38,14 +37,12 @@ function runGate(argv, { turn = 0, limitS = 60, gate = 'first' } = {}) {
 }
 
 it.each([
-  [[], 0, ['first ok', 'even ok']],
-  [[], 1, ['first ok', 'odd ok']],
-  [[], 2, ['first ok', 'even ok']],
-  [['--all'], 0, ['first ok', 'even ok', 'odd ok']],
-  [['odd'], 0, ['odd ok']],
-  [['commands', 'odd'], 0, ['commands ok', 'odd ok']],
-])('with %j at turn %i, gives %j', (argv, turn, rows) => {
-  expect(runGate(argv, { turn })).toMatchObject({ status: 0, rows });
+  [[], ['first ok']],
+  [['--all'], ['first ok', 'even ok', 'odd ok']],
+  [['odd'], ['odd ok']],
+  [['commands', 'odd'], ['commands ok', 'odd ok']],
+])('with %j, gives %j', (argv, rows) => {
+  expect(runGate(argv)).toMatchObject({ status: 0, rows });
 });
 
 it.each([
