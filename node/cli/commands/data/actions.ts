@@ -19,7 +19,7 @@ import { stoppedFolder } from '../lesson/folder.ts';
 
 const folderOf = ({ dataDir }: FolderArguments): DataFolder => dataFolder(resolveDataDir(dataDir));
 /** Throws NODE_RUNNING. */
-const idleFolderOf = ({ dataDir }: FolderArguments): DataFolder =>
+export const idleFolderOf = ({ dataDir }: FolderArguments): DataFolder =>
   dataFolder(stoppedFolder({ 'data-dir': dataDir ?? defaultDataDir(), node: undefined, dir: undefined }));
 
 export function listData(args: FolderArguments): void {
@@ -75,25 +75,6 @@ export function deleteData(
   }
   rmSync(path, { recursive: true, force: true });
   printResult(args.json, { deleted: path }, () => [`Deleted ${path}. On-chain data is not affected.`]);
-}
-
-export async function resyncData(args: FolderArguments): Promise<void> {
-  const folder = idleFolderOf(args);
-  if (!existsSync(folder.chain)) {
-    throw new WattmeshError({
-      code: 'DATA_NOT_FOUND',
-      message: `no full node's chain in ${folder.root}`,
-      remedy: 'specify the data directory with --data-dir',
-    });
-  }
-
-  // Loaded here, because the other commands of this group open no chain.
-  const { emptyDatabase } = await import('../../../daemon/store/chain/checkpoint/replace.ts');
-  const log = { info() {}, warn: (_: object, message: string) => printWarning(message) };
-  const aside = await emptyDatabase(folder.chain, log);
-  printResult(args.json, { aside }, () => [
-    `The stored chain is now in ${aside}. Start the node: it downloads the chain from its peers.`,
-  ]);
 }
 
 function bookkeepingText({ hasRegister, billingFiles, closedMonths }: BackupContents): string {

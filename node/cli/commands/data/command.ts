@@ -74,11 +74,22 @@ export function dataCommand(y: Argv): Argv {
         'resync',
         'Set the stored chain aside, so that the next start downloads it again (node must be stopped)',
         (options) =>
-          withFolderOptions(options).example(
-            '$0 data resync --data-dir ./node',
-            'Deletes nothing; a miner keeps the record of what it has signed',
-          ),
-        async (args) => (await load()).resyncData(args),
+          withFolderOptions(options)
+            .option(
+              'yes',
+              switchOption('On a chain with one miner: confirm that another full node has the blocks'),
+            )
+            .option('undo', {
+              type: 'string',
+              requiresArg: true,
+              describe: 'Go back to the chain in this folder, and keep the record of later signatures',
+            })
+            .example(
+              '$0 data resync --data-dir ./node',
+              'For a full or a light node. Deletes nothing; a miner keeps the record of what it has signed',
+            )
+            .example('$0 data resync --undo ./node/chain.until-53 --data-dir ./node', 'Undo it'),
+        async (args) => (await import('./resync.ts')).resyncData(args),
       )
       .demandCommand(),
   );

@@ -96,9 +96,19 @@ export async function findSignedUpTo(
   return Math.max(commit?.finalHeight ?? 0, await findUnguardedHeight(store, commit, ownBlocks));
 }
 
-/** The record that stands for the deleted guards of `old` in its replacement, whose chain may begin again at genesis. */
-export async function recordUnguardedHeight(old: Store, commit: CommitRecord | null): Promise<StoreOp> {
+/**
+ * The record that stands for the deleted guards of `old` in its replacement `next`, whose chain may begin again at genesis.
+ * It never lowers the height that `next` has inherited before.
+ */
+export async function inheritUnguardedHeight(
+  old: Store,
+  commit: CommitRecord | null,
+  next: Store,
+): Promise<{ height: number; record: StoreOp }> {
+  const ofOld = await findUnguardedHeight(old, commit, await readGuards(old, 0));
+  const height = Math.max(ofOld, await readInheritedHeight(next));
+
   const value = new DataView(new ArrayBuffer(4));
-  value.setUint32(0, await findUnguardedHeight(old, commit, await readGuards(old, 0)));
-  return { type: 'put', key: UNGUARDED_KEY, value: new Uint8Array(value.buffer) };
+  value.setUint32(0, height);
+  return { height, record: { type: 'put', key: UNGUARDED_KEY, value: new Uint8Array(value.buffer) } };
 }

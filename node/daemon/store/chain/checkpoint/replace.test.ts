@@ -55,7 +55,7 @@ it('keeps the old database, and takes over a guard that was written after the do
 it('empties a database for a resync, except for its guards, and keeps the old one', async () => {
   await inStore(dir, (store) => put(store, authoredKey(id(1))));
 
-  expect(await emptyDatabase(dir, log)).toMatch(/chain\.until-15$/);
+  expect((await emptyDatabase(dir, log)).aside).toMatch(/chain\.until-15$/);
   expect(readdirSync(root).sort()).toEqual(['chain', 'chain.until-15']);
   expect(await has(dir, authoredKey(id(1)), tipKey())).toEqual([true, false]);
   expect(await has(`${dir}.until-15`, authoredKey(id(1)), tipKey())).toEqual([true, true]);

@@ -1,18 +1,18 @@
 /**
- * Replaces a node's database with an empty one, or one filled from a checkpoint. Each step is a rename, so a crash leaves either
- * database whole: DIR.download, when complete, becomes DIR.next, and at the next start DIR.
+ * Replaces a node's database with an empty one, an earlier one, or one filled from a checkpoint. Each step is a rename, so a
+ * crash leaves either database whole: the new one, when complete, becomes DIR.next, and then DIR.
  */
 import { existsSync, rmSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { HeaderNode } from '../../../../chain/consensus/header-chain.ts';
 import { followLinks, renameWhenFree, syncDirectory } from '../../../../platform/files/atomic-write.ts';
-import { decodeCommit } from '../../../../platform/storage/commit.ts';
+import { type CommitRecord, decodeCommit } from '../../../../platform/storage/commit.ts';
 import type { Store, StoreOp } from '../../../../platform/storage/interface.ts';
 import { familyRange, headerKey, heightRange, tipKey } from '../../../../platform/storage/layout.ts';
 import type { StoreLog } from '../../../../platform/storage/level-open.ts';
 import { openLevelStore } from '../../../../platform/storage/level-store.ts';
 import { nullIfDamaged } from '../../../../platform/storage/store-errors.ts';
-import { recordUnguardedHeight } from '../guards.ts';
+import { inheritUnguardedHeight, readGuards } from '../guards.ts';
 
 /** The records that do not follow from the chain. A light node's statements stay behind, since they would have a gap. */
 const KEPT_FAMILIES = ['authored', 'addresses'] as const;
@@ -57,34 +57,54 @@ export async function contradicts(store: Store, { height, id }: HeaderNode): Pro
   return false;
 }
 
-async function listKeptRecords(store: Store): Promise<StoreOp[]> {
+/** The records of `old` that its replacement `next` must have too. */
+async function listKeptRecords(old: Store, next: Store): Promise<StoreOp[]> {
   const ops: StoreOp[] = [];
   for (const family of KEPT_FAMILIES) {
     const { from, to } = familyRange(family);
-    for await (const entry of store.range(from, to)) {
+    for await (const entry of old.range(from, to)) {
       // The key of a corrupt guard still shows that the miner signed on that parent.
       if (!('damaged' in entry)) ops.push({ type: 'put', ...entry });
-      else if (family === 'authored') ops.push({ type: 'put', key: entry.key, value: new Uint8Array() });
+      else if (family === 'authored' && (await nullIfDamaged(next.get(entry.key))) === null)
+        ops.push({ type: 'put', key: entry.key, value: new Uint8Array() });
     }
   }
   return ops;
 }
 
-/** Copies the kept records into the database `next`, which is created if absent. Returns the old one's new path. */
-async function moveAside(dir: string, next: string, log: StoreLog): Promise<string> {
-  const commit = await withStore(dir, log, async (old) => {
-    const bytes = await nullIfDamaged(old.get(tipKey()));
-    const last = bytes && decodeCommit(bytes);
+async function readCommit(store: Store): Promise<CommitRecord | null> {
+  const bytes = await nullIfDamaged(store.get(tipKey()));
+  return bytes && decodeCommit(bytes);
+}
 
-    const kept = [...(await listKeptRecords(old)), await recordUnguardedHeight(old, last)];
-    await withStore(next, log, (store) => store.write(kept, { sync: true }));
-    return last;
-  });
+export interface Replacement {
+  /** The new path of the old database. */
+  readonly aside: string;
+  /** The node signs no block up to this height, because its guards there are deleted. 0 if it has signed nothing. */
+  readonly unguardedHeight: number;
+}
 
-  let aside = `${dir}.until-${commit?.tipHeight ?? 0}`;
+/** Puts the database `source`, which is created if absent, in the place of `dir`, and adds the kept records to it. */
+async function replaceWith(dir: string, source: string, log: StoreLog): Promise<Replacement> {
+  const { tipHeight, unguardedHeight } = await withStore(dir, log, (old) =>
+    withStore(source, log, async (store) => {
+      const commit = await readCommit(old);
+      const unguarded = await inheritUnguardedHeight(old, commit, store);
+      await store.write([...(await listKeptRecords(old, store)), unguarded.record], { sync: true });
+
+      const hasSigned = (await readGuards(store, 0)).length > 0;
+      return { tipHeight: commit?.tipHeight ?? 0, unguardedHeight: hasSigned ? unguarded.height : 0 };
+    }),
+  );
+
+  const next = `${dir}.next`;
+  if (source !== next) rename(source, next);
+
+  let aside = `${dir}.until-${tipHeight}`;
   while (existsSync(aside)) aside += '.again';
   rename(dir, aside);
-  return aside;
+  rename(next, dir);
+  return { aside, unguardedHeight };
 }
 
 /** Call before the database in `link` is opened. Does nothing unless a replacement is ready. */
@@ -92,22 +112,29 @@ export async function finishReplacement(link: string, log: StoreLog): Promise<vo
   const dir = followLinks(link);
   const next = `${dir}.next`;
   if (!existsSync(next)) return;
+  if (!existsSync(dir)) return rename(next, dir);
 
   // The guards are copied now, because the miner may have signed until it stopped.
-  if (existsSync(dir)) {
-    const aside = await moveAside(dir, next, log);
-    log.warn({ aside }, 'the node continues from its checkpoint; its earlier blocks were moved aside');
-  }
-
-  rename(next, dir);
+  const { aside } = await replaceWith(dir, next, log);
+  log.warn({ aside }, 'the chain database was replaced; its earlier blocks were moved aside');
 }
 
-/** Replaces a stopped node's database with one that holds only the kept records. Returns the old one's new path. */
-export async function emptyDatabase(link: string, log: StoreLog): Promise<string> {
+/** Replaces a stopped node's database with one that holds only the kept records. */
+export function emptyDatabase(link: string, log: StoreLog): Promise<Replacement> {
   const dir = followLinks(link);
-  const next = `${dir}.next`;
+  return replaceWith(dir, `${dir}.next`, log);
+}
 
-  const aside = await moveAside(dir, next, log);
-  rename(next, dir);
-  return aside;
+/** The height of the chain in the database `dir`; null if that is no database, or has no chain. */
+export async function readStoredHeight(dir: string, log: StoreLog): Promise<number | null> {
+  // Opening any other folder would create a database in it.
+  if (!existsSync(join(dir, 'data', 'CURRENT'))) return null;
+  return (await withStore(dir, log, readCommit))?.tipHeight ?? null;
+}
+
+/** Gives a stopped node the database `earlier` again, with the guards that it has written since. */
+export async function restoreDatabase(link: string, earlier: string, log: StoreLog): Promise<Replacement> {
+  const dir = followLinks(link);
+  if (earlier !== `${dir}.next`) await finishReplacement(link, log);
+  return replaceWith(dir, earlier, log);
 }
