@@ -133,13 +133,18 @@ it.each(['light', 'full'])('takes a %s node through a full disk', { timeout: LIM
   expect(existsSync(join(node.folder.root, 'bugs.json'))).toBe(false);
 });
 
-it.each(['light', 'full'])('stops a %s node on a hang-up, and says so in a new log', async (name) => {
-  const { folder, pid, exit } = nodes[name];
+it.each(['light', 'full'])('keeps a %s node running through a log rotation with a hang-up', async (name) => {
+  const node = nodes[name];
+  const { folder, pid, exit } = node;
   renameSync(folder.log, `${folder.log}.old`);
   process.kill(pid, 'SIGHUP');
 
+  const isLogged = () => readLog(node).some(({ msg }) => msg.includes('the node has no terminal'));
+  await until('the hang-up is in a new log', () => existsSync(folder.log) && isLogged());
+  await untilMined(node, 1);
+
+  process.kill(pid, 'SIGTERM');
   expect(await exit).toEqual([0, null]);
-  expect(readLog({ folder }).filter(({ msg }) => msg.startsWith('stopping after a hang-up'))).toHaveLength(1);
   expect([folder.token, folder.running].filter((path) => existsSync(path))).toEqual([]);
 });
 
@@ -179,4 +184,5 @@ it('exits with 0 when its terminal is closed', async () => {
   const node = await start('full', ['python3', '-c', IN_TERMINAL]);
   started.at(-1).child.stdin.end();
   expect(await node.exit).toEqual([0, null]);
+  expect(readLog(node).filter(({ msg }) => msg.startsWith('stopping after a hang-up'))).toHaveLength(1);
 });
