@@ -52,6 +52,7 @@ export function netHandlers({ access }: Queries): HandlersOf<'net'> {
         score: Math.round(peer.score),
         rttMs: peer.rttMs === null ? null : Math.round(peer.rttMs),
         rttAgeMs: peer.rttAgeMs === null ? null : Math.round(peer.rttAgeMs),
+        isSilent: peer.isSilent,
       })),
   };
 }

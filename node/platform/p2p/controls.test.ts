@@ -16,7 +16,7 @@ function open(bans = []) {
   const controls = createControls({
     node: { peerId: SELF },
     settings: { log() {} },
-    links: { isUp: () => false, closeDenied() {} },
+    links: { isUp: () => false, cut() {} },
     book: { retryAll() {} },
     dialer: { wake() {} },
     host: { onBansChange },

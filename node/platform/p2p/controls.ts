@@ -157,7 +157,7 @@ export function createControls(parts: ControlParts): PeerControls {
       choices.change({ bans: [...listOtherBans(peerId), ban] });
       settings.log('info', 'peer banned by the owner', ban);
       host.onBansChange();
-      links.closeDenied();
+      links.cut(peerId, 'banned by the owner');
       return { ...ban, wasConnected };
     },
     unban(peer) {

@@ -29,13 +29,23 @@ function peerLines(
   );
 }
 
-function formatPeerRow(peer: Result<'net_peers'>[number]): string[] {
+type Peer = Result<'net_peers'>[number];
+
+const SILENT_NOTE = 'silent: the peer does not answer a ping, and is dropped after about a minute of silence';
+
+/** A silent peer's last round trip would make it look healthy. */
+function formatRoundTrip({ isSilent, rttMs }: Peer): string {
+  if (isSilent) return 'silent';
+  return rttMs === null ? '-' : String(rttMs);
+}
+
+function formatPeerRow(peer: Peer): string[] {
   return [
     peer.peerId,
     peer.address.replace(/\/p2p\/[^/]*/g, ''),
     peer.direction,
     String(peer.score),
-    peer.rttMs === null ? '-' : String(peer.rttMs),
+    formatRoundTrip(peer),
     peer.rttAgeMs === null ? '-' : spanText(peer.rttAgeMs),
     peer.meshTopics.join(' '),
   ];
@@ -57,14 +67,15 @@ async function listPeers(args: NodeOptions & { banned: boolean }): Promise<void>
 
   const peers = await client.call('net_peers');
   const head = ['PEER', 'ADDRESS', 'DIRECTION', '>SCORE', '>RTT ms', '>RTT AGE', 'MESH'];
-  printResult(args.json, peers, () =>
-    peerLines(
+  printResult(args.json, peers, () => [
+    ...peerLines(
       homes,
       head,
       peers.map(formatPeerRow),
       'no peers are connected; for the cause, see: wattmesh status',
     ),
-  );
+    ...(peers.some(({ isSilent }) => isSilent) ? [SILENT_NOTE] : []),
+  ]);
 }
 
 const connectToOwnNode = (args: NodeOptions) => connectToNode(args, { ownByDefault: true });

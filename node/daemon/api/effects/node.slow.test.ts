@@ -78,7 +78,14 @@ it.each([
 });
 
 it('gives peers, bans and delays in whole numbers', async () => {
-  const peer = { peerId: 'a', address: '/b', direction: 'inbound', agent: 'c', meshTopics: ['tx'] };
+  const peer = {
+    peerId: 'a',
+    address: '/b',
+    direction: 'inbound',
+    agent: 'c',
+    meshTopics: ['tx'],
+    isSilent: true,
+  };
   const { call } = createNode({
     network: {
       peers: () => [{ ...peer, connectedAtMs: 5.9, score: 2.6, rttMs: 7.6, rttAgeMs: 40.7 }],

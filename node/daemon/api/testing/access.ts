@@ -219,6 +219,7 @@ function createFakeParts(simulation: Simulation, core: () => Core) {
     score: -1.5,
     rttMs: 0.4,
     rttAgeMs: 1500,
+    isSilent: false,
   };
   const network = {
     peerId: '12D3KooWSelf',

@@ -136,6 +136,7 @@ export const netMethods = {
           score: z.int(),
           rttMs: uint().nullable(),
           rttAgeMs: uint().nullable().describe('time since rttMs was measured; up to 5 min on a busy link'),
+          isSilent: z.boolean().describe('a ping is overdue, and nothing has arrived since'),
         }),
       ),
     example: () => ({
@@ -151,6 +152,7 @@ export const netMethods = {
           score: 0,
           rttMs: 1,
           rttAgeMs: 12_000,
+          isSilent: false,
         },
       ],
     }),
