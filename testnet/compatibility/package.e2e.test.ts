@@ -134,7 +134,7 @@ it('declares the same RPC types as the server', async () => {
     noEmit: true,
     allowImportingTsExtensions: true,
     skipLibCheck: true,
-    lib: ['es2026', 'esnext.disposable', 'esnext.temporal'],
+    lib: ['es2026', 'esnext.disposable'],
     types: ['node'],
   };
   expect(await compile({ 'same.ts': same }, options)).toBe('');

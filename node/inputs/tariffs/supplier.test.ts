@@ -34,6 +34,13 @@ describe("a supplier's bill", () => {
     expect([0, 1, 0].map((step) => terms.pricesAt(step, 0).buyMicroEurPerKwh)).toEqual([4e5, 2e5, 4e5]);
   });
 
+  it('has a December that ends at local midnight of the next year', () => {
+    const terms = termsOf(WINTER, '2025-12-31T22:00+01:00');
+
+    expect(terms.monthAt(1)).toEqual({ month: 12, fromStep: 2 - 31 * 24, untilStep: 2 });
+    expect(terms.monthAt(2)).toEqual({ month: 1, fromStep: 2, untilStep: 2 + 31 * 24 });
+  });
+
   it("charges each month's metered peak, with VAT, and part months pro rata", () => {
     const tariff = { buyPerKwh: 0, standingPerMonth: 10, peakPerKwMonth: 5, vatPercent: 20 };
     // March has 743 hours; half of April follows.

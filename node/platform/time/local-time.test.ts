@@ -1,6 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { HOUR_MS } from '../util/time.ts';
-import { localDateAt, localDayStartUtcMs, localTimeAt, nextDate } from './local-time.ts';
+import {
+  formatIsoTime,
+  formatTimeOfDay,
+  localDateAt,
+  localDayStartUtcMs,
+  localTimeAt,
+  nextDate,
+} from './local-time.ts';
 
 const ROME = 'Europe/Rome';
 
@@ -49,4 +56,30 @@ describe('local days', () => {
       expect(() => localDayStartUtcMs(date, ROME)).toThrow('not a calendar date');
     },
   );
+});
+
+describe('a formatted time', () => {
+  it('is cut off, not rounded', () => {
+    const utcMs = Date.UTC(2024, 11, 31, 22, 59, 59, 999) + 0.9;
+
+    expect(formatIsoTime(utcMs, ROME)).toBe('2024-12-31T23:59');
+    expect(formatTimeOfDay(utcMs, ROME, 'second')).toBe('23:59:59');
+    expect(formatIsoTime(-0.5, 'UTC', 'second')).toBe('1969-12-31T23:59:59');
+  });
+
+  it('follows the clock through the repeated hour', () => {
+    const changeMs = Date.UTC(2024, 9, 27, 1);
+    const times = [-2, -1, 0].map((before) => formatTimeOfDay(changeMs + before, ROME));
+
+    expect(times).toEqual(['02:59', '02:59', '02:00']);
+  });
+
+  it('keeps the seconds of an offset', () => {
+    // Liberia was 44 minutes and 30 seconds behind UTC until 1972.
+    expect(formatIsoTime(0, 'Africa/Monrovia', 'second')).toBe('1969-12-31T23:15:30');
+  });
+
+  it('needs a known zone', () => {
+    expect(() => localDateAt(0, 'Mars+05')).toThrow(RangeError);
+  });
 });

@@ -16,6 +16,10 @@ describe('a new time zone', () => {
     ['ist', expect.stringMatching(/^write Europe\/Dublin, Asia\/Jerusalem or Asia\/(Calcutta|Kolkata);/)],
     ['US/Pacific-New', expect.stringMatching(/^write America\/Los_Angeles;/)],
     ['Etc/GMT+01', expect.stringMatching(/^write \+01:00;/)],
+    ['\u221201:00', expect.stringMatching(/^write -01:00;/)],
+    ['Canada/East-Saskatchewan', expect.stringMatching(/^write America\/Regina;/)],
+    ['SystemV/EST5', 'write a name such as Europe/Rome'],
+    ['Mars+05', 'write a name such as Europe/Rome'],
     ['CEST', 'write Europe/Brussels'],
     ['new york', 'write America/New_York'],
     ['2020-01-01T00:00Z', 'write a name such as Europe/Rome'],
@@ -25,6 +29,24 @@ describe('a new time zone', () => {
       problem: `"${name}" is not an IANA time zone or an offset`,
       remedy,
     });
+  });
+
+  it.each([
+    ['EST', 'write America/New_York or America/Panama; data stored with "EST" use America/Panama'],
+    ['mst', 'write America/Denver or America/Phoenix; data stored with "mst" use America/Phoenix'],
+  ])('may not be "%s", although IANA has it', (name, remedy) => {
+    expect(findZoneProblem(name)).toEqual({
+      problem: `"${name}" names a time zone without summer time`,
+      remedy,
+    });
+  });
+
+  it('has three letters only if IANA has the name', () => {
+    const letters = [...'ABCDEFGHIJKLMNOPQRSTUVWXYZ'];
+    const endingInT = letters.flatMap((first) => letters.map((second) => `${first}${second}T`));
+    const accepted = endingInT.filter((name) => isTimeZone(name) && findZoneProblem(name) === null);
+
+    expect(accepted).toEqual(['CET', 'EET', 'GMT', 'HST', 'MET', 'UCT', 'WET']);
   });
 
   it('is found under any key of a time zone', () => {
@@ -40,6 +62,8 @@ describe('a stored time zone', () => {
     ['BST', 6],
     ['IST', 5.5],
     ['pst', -8],
+    ['EST', -5],
+    ['MST', -7],
     ['Canada/East-Saskatchewan', -6],
     ['Etc/GMT+15', 15],
     ['Etc/GMT+01', 1],
@@ -61,5 +85,7 @@ describe('a stored time zone', () => {
       false,
       false,
     ]);
+    expect(isSameTimeZone('America/New_York', 'est5edt')).toBe(true);
+    expect(isSameTimeZone('Mars', 'Venus')).toBe(false);
   });
 });

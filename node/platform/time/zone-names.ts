@@ -1,6 +1,6 @@
 /** Refuses a new time zone whose name is ambiguous. A stored name keeps its meaning: see `resolveTimeZone`. */
 import { usageError } from '../util/usage-error.ts';
-import { isIanaTimeZone, resolveTimeZone, timeZoneNamedIn } from './time-zone.ts';
+import { resolveTimeZone, timeZoneNamedIn } from './time-zone.ts';
 
 /** What an abbreviation commonly means, where ICU reads it as another zone or as none. */
 const COMMON_MEANINGS: Readonly<Record<string, readonly string[]>> = {
@@ -13,14 +13,26 @@ const COMMON_MEANINGS: Readonly<Record<string, readonly string[]>> = {
   CST: ['Asia/Shanghai', 'America/Havana'],
   ECT: ['America/Guayaquil'],
   EDT: ['America/New_York'],
+  EST: ['America/New_York'],
   IST: ['Europe/Dublin', 'Asia/Jerusalem'],
   MDT: ['America/Denver'],
   MIT: ['Pacific/Marquesas'],
+  MST: ['America/Denver'],
   NST: ['America/St_Johns'],
   PDT: ['America/Los_Angeles'],
   PST: ['Asia/Manila'],
   SST: ['Asia/Singapore', 'Pacific/Pago_Pago'],
 };
+
+/** The names that ICU knows and IANA does not. `Intl` cannot tell them from the others. */
+const ICU_NAMES: ReadonlySet<string> = new Set([
+  ...['ACT', 'AET', 'AGT', 'ART', 'AST', 'BET', 'BST', 'CAT', 'CNT', 'CST', 'CTT', 'EAT', 'ECT'],
+  ...['IET', 'IST', 'JST', 'MIT', 'NET', 'NST', 'PLT', 'PNT', 'PRT', 'PST', 'SST', 'VST'],
+  ...['US/PACIFIC-NEW', 'CANADA/EAST-SASKATCHEWAN'],
+]);
+
+/** IANA's names for Panama and Phoenix. Most who write them mean a zone with summer time. */
+const WINTER_NAMES: ReadonlySet<string> = new Set(['EST', 'MST']);
 
 export interface ZoneProblem {
   readonly problem: string;
@@ -35,14 +47,26 @@ function listMeanings(name: string): string[] {
   return [...new Set([labelled ?? [], common, cities].flat())];
 }
 
-/** Null for an IANA name or an offset. */
-export function findZoneProblem(name: string): ZoneProblem | null {
-  if (isIanaTimeZone(name)) return null;
+/** Whether a name that means `stored` is IANA's, or an offset in the plain form, unlike `Etc/GMT+01`. */
+function isStandardName(name: string, stored: string): boolean {
+  const isOffset = /^[+-]/.test(stored);
+  return isOffset ? /^[+-]/.test(name) : !ICU_NAMES.has(name.toUpperCase());
+}
 
-  const problem = `"${name}" is not an IANA time zone or an offset`;
-  const meanings = listMeanings(name);
+function describeProblem(name: string, stored: string | null): string | null {
+  if (WINTER_NAMES.has(name.toUpperCase())) return `"${name}" names a time zone without summer time`;
+  if (stored !== null && isStandardName(name, stored)) return null;
+  return `"${name}" is not an IANA time zone or an offset`;
+}
+
+/** Null for an offset, and for an IANA name other than EST and MST. */
+export function findZoneProblem(name: string): ZoneProblem | null {
   const stored = resolveTimeZone(name);
-  if (stored !== null && isIanaTimeZone(stored)) {
+  const problem = describeProblem(name, stored);
+  if (problem === null) return null;
+
+  const meanings = listMeanings(name);
+  if (stored !== null) {
     const others = meanings.length === 0 ? '' : `${meanings.join(', ')} or `;
     return { problem, remedy: `write ${others}${stored}; data stored with "${name}" use ${stored}` };
   }

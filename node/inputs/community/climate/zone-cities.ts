@@ -1,21 +1,17 @@
 /** The city after which a time zone is named. */
-import { isTimeZone } from '../../../platform/time/time-zone.ts';
+import { resolveTimeZone } from '../../../platform/time/time-zone.ts';
 import TABLE from './zone-cities.json' with { type: 'json' };
 
 const CITIES: Readonly<Record<string, readonly number[]>> = TABLE.cities;
 
-const resolveZone = (timeZone: string): string =>
-  new Intl.DateTimeFormat('en', { timeZone }).resolvedOptions().timeZone;
-
 /** Finds the table's name for another spelling, such as Europe/Kiev or US/Pacific. */
 function findAlias(timeZone: string): string | undefined {
-  const resolved = resolveZone(timeZone);
+  const resolved = resolveTimeZone(timeZone);
+  if (resolved === null) return undefined;
   if (resolved in CITIES) return resolved;
 
   const region = `${resolved.split('/')[0]}/`;
-  return Object.keys(CITIES).find(
-    (zone) => zone.startsWith(region) && isTimeZone(zone) && resolveZone(zone) === resolved,
-  );
+  return Object.keys(CITIES).find((zone) => zone.startsWith(region) && resolveTimeZone(zone) === resolved);
 }
 
 /** Undefined for a zone without a city, such as UTC. */
