@@ -6,6 +6,8 @@ export const ENVIRONMENT_VARIABLES = {
     'Read key of the node at `--rpc`, unless its data folder or `--read-key-file` gives one.',
   WATTMESH_DATA_DIR: 'Default of `--data-dir`: the data folder of a single node.',
   WATTMESH_SMTP_PASSWORD: 'Password of the mail server, for `billing send`.',
+  WATTMESH_NO_DISK_WARNING:
+    '`1` keeps a node from warning of a nearly full disk. A full one is still reported.',
   WATTMESH_DEBUG: '`1` prints the stack trace of an error.',
   WATTMESH_SOURCE: 'In a checkout, `1` runs the TypeScript sources instead of the bundles.',
   WATTMESH_KEEP: "`1` keeps the temporary folder of every testnet of the test kit, not only a failed test's.",

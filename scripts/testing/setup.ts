@@ -9,6 +9,9 @@ import { installHasher } from '../../node/platform/crypto/hasher.ts';
  */
 fc.configureGlobal({ seed: Number(process.env.WATTMESH_TEST_SEED ?? 20_251) });
 
+// No result may depend on how full this machine's disk is. The nodes that a test starts inherit the variable.
+process.env.WATTMESH_NO_DISK_WARNING = '1';
+
 /** Vitest compares arrays of bytes key by key, which takes seconds for a serialised state. It still reports differences. */
 function sameBytes(a: unknown, b: unknown): true | undefined {
   if (!(a instanceof Uint8Array && b instanceof Uint8Array) || a.constructor !== b.constructor)

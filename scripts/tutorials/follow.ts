@@ -42,6 +42,7 @@ export function openShell(page: URL, name: string) {
     PATH: pathWithWattmesh(home),
     XDG_STATE_HOME: join(home, '.local/state'),
     XDG_DATA_HOME: join(home, '.local/share'),
+    WATTMESH_NO_DISK_WARNING: '1',
     npm_config_offline: 'true',
     npm_config_update_notifier: 'false',
   };

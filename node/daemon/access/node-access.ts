@@ -8,6 +8,7 @@ import type { StateStore } from '../../chain/protocol/state-store.ts';
 import type { Genesis, Transaction } from '../../chain/protocol/types.ts';
 import type { Agent } from '../../home/agent/interface.ts';
 import type { NodeConfig } from '../../inputs/config/node-config.ts';
+import type { DiskSpace } from '../../platform/files/no-space.ts';
 import type { BugRecord } from '../../platform/log/bug-record.ts';
 import type { Miner } from '../../platform/miner/miner.ts';
 import type { LinkRule } from '../../platform/p2p/faults/link-rules.ts';
@@ -118,6 +119,8 @@ export interface NodeAccess {
   unready(): string[];
   /** Whether the data folder's disk has no free block; absent on a simulated node. */
   isDiskFull?(): boolean;
+  /** The space on that disk; null if the system does not say, and absent on a simulated node. */
+  measureDiskSpace?(): DiskSpace | null;
   /** The stores that wait for the disk; absent on a simulated node. */
   listPendingWrites?(): PendingWrites[];
   /** What becomes of the checkpoint of a node behind its peers' pruning; null: none is set. */

@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { readJsonFile } from '../../inputs/config/json-file.ts';
 import { BUILD_ID } from '../../platform/files/build-id.ts';
-import { isDiskFull } from '../../platform/files/no-space.ts';
+import { isDiskFull, measureDiskSpace } from '../../platform/files/no-space.ts';
 import { buildLinkPolicy, type LinkRule } from '../../platform/p2p/faults/link-rules.ts';
 import type { Network } from '../../platform/p2p/interface.ts';
 import { requireTables } from '../../platform/storage/level-tables.ts';
@@ -133,6 +133,7 @@ export function createAccess(node: LiveNode, parts: Served, startedMs: number): 
     damage: node.repair.damage,
     verify: (range) => verifyStore(node, range),
     isDiskFull: () => isDiskFull(folder.root),
+    measureDiskSpace: () => measureDiskSpace(folder.root),
     listPendingWrites: watchDisk(node, parts),
     unready: () => listUnreadyReasons(access),
     shutdown: node.assembly.options.onShutdown,

@@ -1,5 +1,5 @@
-/** What a whole node says of a stalled disk and a damaged database. Its network, RPC server and miner are replaced. */
-import { readFileSync, rmSync } from 'node:fs';
+/** What a whole node says of a nearly full or stalled disk, and a damaged database. Its network, RPC server and miner are replaced. */
+import { readFileSync, rmSync, statfsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { Level } from 'level';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
@@ -17,6 +17,10 @@ import { startNode } from './node.ts';
 import { serveRpc } from './serve.ts';
 import { createManualMiner } from './testing/crash-world.ts';
 
+vi.mock('node:fs', async (importOriginal) => {
+  const fs = await importOriginal();
+  return { ...fs, statfsSync: vi.fn(fs.statfsSync) };
+});
 vi.mock('../../platform/miner/miner.ts', () => ({ createMiner: vi.fn() }));
 vi.mock('../../platform/p2p/network.ts', () => ({ createNetwork: vi.fn() }));
 vi.mock('./serve.ts', () => ({ serveRpc: vi.fn() }));
@@ -30,6 +34,8 @@ beforeEach(() => void vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'
 afterEach(() => {
   vi.useRealTimers();
   vi.restoreAllMocks();
+  vi.unstubAllEnvs();
+  vi.mocked(statfsSync).mockReset();
 });
 
 function createFolder() {
@@ -159,6 +165,40 @@ it('reports a disk that is full and stalled as full', async () => {
   vi.advanceTimersByTime(31_000);
   const full = expect.stringMatching(/^STORE_NO_SPACE: /);
   expect(node.look()).toEqual({ ready: false, ok: false, detail: full, warnings: [full] });
+});
+
+/** Blocks of 1 kB, on a file system that prefers transfers of 1 MB. */
+function setDisk(freeMb, totalMb, rest = {}) {
+  const blocks = { blocks: totalMb * 1000, bfree: freeMb * 1000, bavail: freeMb * 1000 };
+  vi.mocked(statfsSync).mockReturnValue({ ...blocks, bsize: 1e6, frsize: 1000, ...rest });
+}
+
+it('warns below both 500 MB and a tenth of the disk, and stays ready', async () => {
+  const node = await startMiner();
+  const low = (mb) => ({
+    ...HEALTHY,
+    warnings: [expect.stringContaining(`STORE_LOW_SPACE: the disk has only ${mb} MB free;`)],
+  });
+
+  // The setup of all tests has turned the warning off.
+  setDisk(499, 32_000);
+  expect(node.look()).toEqual(HEALTHY);
+  vi.stubEnv('WATTMESH_NO_DISK_WARNING', undefined);
+
+  for (const [freeMb, totalMb, expected] of [
+    [499, 32_000, low(499)],
+    [500, 32_000, HEALTHY],
+    [99, 1000, low(99)],
+    [100, 1000, HEALTHY],
+    [0, 1000, { ready: false, warnings: [expect.stringMatching(/^STORE_NO_SPACE: /)] }],
+    [0, 0, HEALTHY],
+  ]) {
+    setDisk(freeMb, totalMb);
+    expect(node.look(), `${freeMb} of ${totalMb} MB`).toMatchObject(expected);
+  }
+
+  setDisk(20, 1000, { bsize: 1000, frsize: undefined });
+  expect(node.look()).toEqual(low(20));
 });
 
 it('says on the terminal and in the log which salvaged databases may lack records', async () => {

@@ -24,6 +24,8 @@ function createNode(state = STATE) {
   };
 
   return {
+    version: '1.2.3',
+    build: 'c0ffee00',
     config: { chain: {} },
     store: { waiting: () => null },
     core: {
@@ -51,6 +53,7 @@ function createNode(state = STATE) {
     agentFailures: () => 15,
     bugs: { count: () => 16 },
     clockOffset: () => ({ offsetMs: -1500 }),
+    measureDiskSpace: () => ({ freeBytes: 7100, totalBytes: 7200 }),
   };
 }
 
@@ -71,6 +74,7 @@ const byCode = (codes, given) =>
 
 /** The value of each metric, or its values by label. */
 const EXPECTED = {
+  wattmesh_build_info: { 'version="1.2.3",build="c0ffee00"': 1 },
   wattmesh_chain_height: 100,
   wattmesh_chain_final_height: 94,
   wattmesh_chain_best_header_height: 103,
@@ -97,6 +101,7 @@ const EXPECTED = {
   wattmesh_most_members_listed: { 'code="MEMBERS_UNMETERED"': 1 },
   wattmesh_notice: byCode(NOTICE_CODES, { HOME_SIMULATED: 1 }),
   wattmesh_clock_offset_seconds: -1.5,
+  wattmesh_disk_free_bytes: 7100,
   wattmesh_peers: 8,
   wattmesh_mesh_peers: 6,
   wattmesh_gossip_messages_total: { 'topic="block",verdict="reject",reason="malformed"': 41 },
@@ -132,12 +137,15 @@ it('reports no hashes without a miner, and NaN for what a light node does not kn
   };
   const light = createNode({ ...STATE, market: refuse, systemBalance: refuse });
 
-  expect(await scrape({ ...light, miner: null, clockOffset: () => null })).toEqual({
+  expect(
+    await scrape({ ...light, miner: null, clockOffset: () => null, measureDiskSpace: () => null }),
+  ).toEqual({
     ...EXPECTED,
     wattmesh_miner_hashes_total: 0,
     wattmesh_miner_hashes_per_second: 0,
     wattmesh_miner_declared_hashes_per_second: 0,
     wattmesh_clock_offset_seconds: Number.NaN,
+    wattmesh_disk_free_bytes: Number.NaN,
     wattmesh_market_next_step_to_clear: Number.NaN,
     wattmesh_market_next_step_to_settle: Number.NaN,
     wattmesh_fund_euros: Number.NaN,

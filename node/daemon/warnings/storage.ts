@@ -1,4 +1,4 @@
-/** The warnings about a full or stalled disk, and about space that pruning could not free. */
+/** The warnings about a nearly full, full or stalled disk, and about space that pruning could not free. */
 
 import { NO_SPACE_REMEDY } from '../../platform/files/no-space.ts';
 import type { CompactionSkip } from '../../platform/storage/interface.ts';
@@ -13,6 +13,9 @@ const CONTENTS: Record<StoreName, string> = {
   outbox: 'its own transactions',
   readings: 'meter readings',
 };
+
+/** Space is low only below both limits, so that neither a small volume nor a very large one raises a false alarm. */
+const LOW_SPACE = { bytes: 500e6, share: 0.1 };
 
 function explain(skip: CompactionSkip): [cause: string, remedy: string] {
   switch (skip.reason) {
@@ -35,8 +38,26 @@ export function storageWarnings(skip: CompactionSkip | null): Warning[] {
   return [{ code: 'COMPACTION_SKIPPED', message, remedy }];
 }
 
+function checkLowSpace({ config, store, measureDiskSpace }: NodeAccess): Warning[] {
+  const space = measureDiskSpace?.() ?? null;
+  if (space === null || process.env.WATTMESH_NO_DISK_WARNING === '1') return [];
+
+  const { freeBytes, totalBytes } = space;
+  if (freeBytes >= Math.min(LOW_SPACE.bytes, LOW_SPACE.share * totalBytes)) return [];
+
+  const canPrune = !store.isLight && config.chain.keepBlocks === null;
+  const pruning = canPrune ? '; to keep the chain from growing, start the node with --keep-blocks' : '';
+  return [
+    {
+      code: 'STORE_LOW_SPACE',
+      message: `the disk has only ${Math.floor(freeBytes / 1e6)} MB free; once it is full, this node stops following the chain`,
+      remedy: `free space on the data folder's disk, or enlarge it${pruning}`,
+    },
+  ];
+}
+
 export function checkDiskSpace(access: NodeAccess): Warning[] {
-  if (describeFullDisk(access) === null) return [];
+  if (describeFullDisk(access) === null) return checkLowSpace(access);
 
   const message = 'the disk is full, so this node cannot store blocks, orders or readings';
   return [{ code: 'STORE_NO_SPACE', message, remedy: NO_SPACE_REMEDY }];

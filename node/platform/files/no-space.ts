@@ -1,4 +1,4 @@
-/** Recognises a full disk, whichever layer reports it. */
+/** Measures a disk's free space, and recognises a full disk, whichever layer reports it. */
 import { statfsSync } from 'node:fs';
 import { constants } from 'node:os';
 import { WattmeshError } from '../util/errors.ts';
@@ -35,14 +35,30 @@ export function asNoSpaceError(error: unknown, remedy: string): unknown {
   });
 }
 
-/** Whether a folder's disk has no block left for this user. Writes can still succeed, into a file's last block. */
-export function isDiskFull(dir: string): boolean {
+export interface DiskSpace {
+  /** What this user may still write. Quotas are not visible. */
+  readonly freeBytes: number;
+  readonly totalBytes: number;
+}
+
+/** The space on a folder's disk; null if the system does not say. */
+export function measureDiskSpace(dir: string): DiskSpace | null {
   try {
-    // Root may use the reserved blocks. Some virtual file systems report no size at all.
-    const { blocks, bfree, bavail } = statfsSync(dir);
-    return blocks > 0 && (process.getuid?.() === 0 ? bfree : bavail) === 0;
+    // The counts are in units of `frsize`, where Node.js gives it. In Docker Desktop, `bsize` is far larger.
+    const { blocks, bfree, bavail, bsize, frsize = bsize } = statfsSync(dir);
+    // Some virtual file systems report no size at all.
+    if (blocks === 0) return null;
+
+    // Root may use the reserved blocks.
+    const free = process.getuid?.() === 0 ? bfree : bavail;
+    return { freeBytes: free * frsize, totalBytes: blocks * frsize };
   } catch {
     // Where the system does not say, the next failed write does.
-    return false;
+    return null;
   }
+}
+
+/** Whether a folder's disk has no block left for this user. Writes can still succeed, into a file's last block. */
+export function isDiskFull(dir: string): boolean {
+  return measureDiskSpace(dir)?.freeBytes === 0;
 }

@@ -40,6 +40,7 @@ const NAMES: Partial<Record<Warning['code'], string>> = {
   CREDIT_EXHAUSTED: 'credit',
   COMPACTION_SKIPPED: 'storage',
   DATABASE_MISSING: 'storage',
+  STORE_LOW_SPACE: 'storage',
   STORE_NO_SPACE: 'storage',
   STORE_STALLED: 'storage',
   METER_STORE_FAILED: 'storage',

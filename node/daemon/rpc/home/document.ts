@@ -58,6 +58,7 @@ export type HomeTask =
   | 'battery-ignores'
   | 'battery-unsteered'
   | 'disk'
+  | 'disk-low'
   | 'disk-stalled'
   | 'clock'
   | 'update'

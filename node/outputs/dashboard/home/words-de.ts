@@ -52,6 +52,8 @@ export const DE: Words = {
     'battery-unsteered':
       'Wattmesh kann Ihre Batterie gerade nicht steuern; sie spart Ihnen daher weniger. Prüfen Sie, ob das Lesegerät am Zähler und Ihr Wattmesh-Rechner online sind. Wenn ja, wenden Sie sich an die Person, die Ihre Batterie eingerichtet hat.',
     disk: 'Der Speicherplatz Ihres Wattmesh-Rechners ist voll. Schaffen Sie Platz, dann läuft er von selbst weiter.',
+    'disk-low':
+      'Auf Ihrem Wattmesh-Rechner wird der Speicherplatz knapp. Schaffen Sie bald Platz, sonst handelt er nicht mehr für Sie.',
     'disk-stalled':
       'Ihr Wattmesh-Rechner kann nichts speichern, weil seine Festplatte oder Speicherkarte nicht antwortet. Prüfen Sie, ob sie fest eingesteckt ist. Wenn das so bleibt, muss sie vielleicht ersetzt werden.',
     clock: 'Die Uhr Ihres Wattmesh-Rechners geht falsch. Schalten Sie die automatische Zeit ein.',

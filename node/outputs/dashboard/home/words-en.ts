@@ -33,6 +33,8 @@ const tasks: Record<HomeTask, string> = {
   'battery-unsteered':
     'Wattmesh cannot control your battery at the moment, so it saves you less. Check that your meter reader and your Wattmesh computer are online. If they are, tell the person who set up your battery.',
   disk: 'Your Wattmesh computer has run out of storage space. Free some, and it carries on by itself.',
+  'disk-low':
+    'Your Wattmesh computer is running out of storage space. Free some soon, or it will stop trading for you.',
   'disk-stalled':
     'Your Wattmesh computer cannot save anything, because its disk or memory card does not respond. Check that it is plugged in firmly. If this stays, it may need replacing.',
   clock: 'The clock of your Wattmesh computer is wrong. Turn on automatic time.',

@@ -52,6 +52,8 @@ export const IT: Words = {
     'battery-unsteered':
       'Al momento Wattmesh non può comandare la batteria, che quindi le fa risparmiare meno. Controlli che il lettore del contatore e il computer Wattmesh siano in rete. Se lo sono, avvisi chi ha installato la batteria.',
     disk: 'Il suo computer Wattmesh ha esaurito lo spazio. Ne liberi un po’ e ripartirà da solo.',
+    'disk-low':
+      'Lo spazio sul suo computer Wattmesh sta per esaurirsi. Ne liberi un po’ al più presto, altrimenti smetterà di scambiare energia per lei.',
     'disk-stalled':
       'Il suo computer Wattmesh non riesce a salvare nulla, perché il disco o la scheda di memoria non risponde. Controlli che sia ben collegato. Se il problema resta, potrebbe essere da sostituire.',
     clock: 'L’orologio del computer Wattmesh è sbagliato. Attivi l’ora automatica.',

@@ -69,6 +69,7 @@ export const NODE_ERRORS = {
   STORE_DAMAGED: ['failure', 'The store cannot be recovered; move it away to resync from peers.'],
   STORE_IO_FAILED: ['failure', 'A disk read or write failed; check the system log.'],
   STORE_LOCKED: ['failure', 'Another process is using the store.'],
+  STORE_LOW_SPACE: ['failure', 'The disk has less than 500 MB and less than a tenth of its size free.'],
   STORE_NOT_A_FOLDER: ['failure', "The store's path is not a folder."],
   STORE_NO_PERMISSION: ['failure', "The node's user cannot read or write the store."],
   STORE_NO_SPACE: ['failure', 'The disk is full; a running node resumes once space is freed.'],
