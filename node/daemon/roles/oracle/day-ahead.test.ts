@@ -94,6 +94,18 @@ it('fetches once, averages quarter-hours, and restarts from the cache', async ()
   expect(mock.urls).toEqual(['/p?bzn=IT-North&start=2027-03-01&end=2027-03-03']);
 });
 
+it("names the variable of a proxy that answers in the service's place", async () => {
+  const { mock, priceAt, feed, settings } = await setUp('entsoe', '');
+  mock.status = 502;
+  vi.stubEnv('http_proxy', new URL(settings.url).host).stubEnv('no_proxy', '');
+  onTestFinished(() => void vi.unstubAllEnvs());
+
+  expect(await priceAt(0)).toBeNull();
+  expect(feed.problems()).toMatchObject([
+    { message: expect.stringMatching(/HTTP status 502 through the proxy in http_proxy$/) },
+  ]);
+});
+
 it('keeps its prices, warns and recovers when the next day is late', async () => {
   const { mock, priceAt, feed } = await setUp('energy-charts', days(1));
   await priceAt(0);

@@ -1,11 +1,15 @@
 /** HTTP requests to the weather and price services, with retries and rate-limit handling. */
 import pRetry from 'p-retry';
-import { WattmeshError } from '../../../platform/util/errors.ts';
+import type { WattmeshError } from '../../../platform/util/errors.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../platform/util/time.ts';
+import { badRedirect, type Route, refused, unreachable } from './failures.ts';
 
 /** I/O dependencies of a request. */
 export interface RequestPorts {
+  /** Follows no redirect. */
   readonly fetch: (url: string, options: { signal: AbortSignal }) => Promise<Response>;
+  /** The environment variable of the proxy that `fetch` uses for a URL, if it uses one. */
+  readonly nameProxy?: (url: string) => string | undefined;
   readonly nowMs: () => number;
   /** Resolves after a time, or when the signal is aborted. */
   readonly sleep: (durationMs: number, signal: AbortSignal) => Promise<void>;
@@ -54,13 +58,6 @@ function quotaResetMs(body: string, nowMs: number): number | null {
   return periodMs - (nowMs % periodMs) + MINUTE_MS;
 }
 
-/** `fetch` says only "fetch failed", and keeps the reason in `cause`: one for each address that it tried. */
-function describeCause(error: unknown): string {
-  if (error instanceof AggregateError) return describeCause(error.errors[0]);
-  if (!(error instanceof Error)) return String(error);
-  return error.cause === undefined ? error.message.trim() : `${error.message}: ${describeCause(error.cause)}`;
-}
-
 /**
  * Returns a test for the end of a back-off. A wall clock that is set cannot prolong it, but may end it: a service's
  * Retry-After date was read against that clock.
@@ -69,25 +66,6 @@ export function startBackOff({ nowMs }: RequestPorts, waitMs: number): () => boo
   const wallMs = nowMs();
   const monoMs = performance.now();
   return () => performance.now() - monoMs >= waitMs || Math.abs(nowMs() - wallMs) >= waitMs;
-}
-
-function unreachable(url: string, cause: unknown): WattmeshError {
-  return new WattmeshError({
-    code: 'WEATHER_UNREACHABLE',
-    message: `no response from ${new URL(url).host}: ${describeCause(cause)}`,
-    remedy: 'check the connection; cached weather or the built-in climatology is used meanwhile',
-    cause,
-  });
-}
-
-function refused(url: string, status: number, text: string): WattmeshError {
-  const reason = /"reason"\s*:\s*"([^"]{1,200})/.exec(text)?.[1];
-  return new WattmeshError({
-    code: 'WEATHER_REFUSED',
-    message: `${new URL(url).host} returned ${status}${reason === undefined ? '' : `: ${reason}`}`,
-    remedy: 'check the location, dates and weather service address; 429 means its rate limit was reached',
-    details: { status },
-  });
 }
 
 async function textOf(response: Response, maxBytes: number): Promise<string> {
@@ -121,6 +99,56 @@ class FailedAttempt extends Error {
   }
 }
 
+const REDIRECT_STATUSES: readonly number[] = [301, 302, 303, 307, 308];
+/** As in `fetch`. */
+const MAX_REDIRECTS = 20;
+
+/** The URL that a redirect leads to. Throws FailedAttempt if it must not be followed. */
+function resolveRedirect(route: Route, location: string, count: number): string {
+  const refuse = (how: string) => new FailedAttempt(badRedirect(route, how), false, null);
+  if (count > MAX_REDIRECTS) throw refuse('in a loop');
+
+  const next = URL.parse(location, route.url);
+  if (next === null || !/^https?:$/.test(next.protocol) || next.username !== '' || next.password !== '')
+    throw refuse('to an unusable address');
+
+  // The new address may repeat the query, with its token.
+  const isDowngrade = new URL(route.url).protocol === 'https:' && next.protocol === 'http:';
+  if (isDowngrade) throw refuse('from HTTPS to unencrypted HTTP');
+
+  return next.href;
+}
+
+interface Answer {
+  readonly route: Route;
+  readonly response: Response;
+  readonly text: string;
+}
+
+/** Follows redirects, and reads the body. Throws FailedAttempt. */
+async function fetchAnswer(
+  firstUrl: string,
+  ports: RequestPorts,
+  maxBytes: number,
+  signal: AbortSignal,
+): Promise<Answer> {
+  for (let url = firstUrl, count = 1; ; count++) {
+    const route = { url, proxy: ports.nameProxy?.(url) };
+    let location: string | null;
+
+    try {
+      const response = await ports.fetch(url, { signal });
+      location = REDIRECT_STATUSES.includes(response.status) ? response.headers.get('location') : null;
+      if (location === null) return { route, response, text: await textOf(response, maxBytes) };
+      await response.body?.cancel();
+    } catch (cause) {
+      throw new FailedAttempt(unreachable(route, cause), true, null);
+    }
+
+    url = resolveRedirect(route, location, count);
+  }
+}
+
 /** Returns the response body; throws FailedAttempt. */
 async function attempt(
   url: string,
@@ -128,27 +156,20 @@ async function attempt(
   limits: RetryLimits,
   signal: AbortSignal,
 ): Promise<string> {
-  let response: Response;
-  let text: string;
   // The reason of an AbortSignal.timeout would not name the limit.
   const timeout = new AbortController();
   const expire = () => timeout.abort(new Error(`timeout after ${limits.timeoutMs / 1000} s`));
   const timer = setTimeout(expire, limits.timeoutMs).unref();
-  try {
-    response = await ports.fetch(url, { signal: AbortSignal.any([signal, timeout.signal]) });
-    text = await textOf(response, limits.maxBytes);
-  } catch (cause) {
-    throw new FailedAttempt(unreachable(url, cause), true, null);
-  } finally {
-    clearTimeout(timer);
-  }
+  const answer = fetchAnswer(url, ports, limits.maxBytes, AbortSignal.any([signal, timeout.signal]));
+  const { route, response, text } = await answer.finally(() => clearTimeout(timer));
   if (response.ok) return text;
+
   const { status, headers } = response;
   const nowMs = ports.nowMs();
   const waitMs = retryAfterMs(headers.get('retry-after'), nowMs) ?? quotaResetMs(text, nowMs);
   const isTransient = status === 408 || status >= 500 || (status === 429 && waitMs !== null);
   const isRetryable = isTransient && (waitMs ?? 0) <= limits.longestPauseMs;
-  throw new FailedAttempt(refused(url, status, text), isRetryable, waitMs);
+  throw new FailedAttempt(refused(route, status, text), isRetryable, waitMs);
 }
 
 /**
@@ -177,7 +198,8 @@ export async function requestWithRetry(
     });
     return { text };
   } catch (error) {
-    if (signal.aborted) return { problem: unreachable(url, 'stopped'), notBeforeMs: null };
+    if (signal.aborted)
+      return { problem: unreachable({ url, proxy: undefined }, 'stopped'), notBeforeMs: null };
     if (!(error instanceof FailedAttempt)) throw error;
     return {
       problem: error.problem,

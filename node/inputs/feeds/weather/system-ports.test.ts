@@ -1,8 +1,9 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { inspect } from 'node:util';
 import { gzipSync } from 'node:zlib';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createMemoryCache } from './cache.ts';
 import { createWeatherClient } from './client.ts';
 import { RETRY_LIMITS, requestWithRetry } from './retry.ts';
@@ -24,6 +25,142 @@ const get = (url) =>
     new AbortController().signal,
   );
 
+beforeEach(() => {
+  for (const name of ['http_proxy', 'https_proxy', 'no_proxy'])
+    vi.stubEnv(name, undefined).stubEnv(name.toUpperCase(), undefined);
+  return () => void vi.unstubAllEnvs();
+});
+
+describe('a proxy', () => {
+  const answerWith = (text) => listen((_, response) => response.end(text));
+
+  /** Everything that a log could show of the failure. */
+  async function getProblem(url) {
+    const { problem } = await get(url);
+    return { message: problem.message, remedy: problem.remedy, whole: inspect(problem, { depth: 9 }) };
+  }
+
+  it.each(['http://', ''])(
+    'is used with the scheme "%s", except for the hosts of NO_PROXY',
+    async (scheme) => {
+      const service = await answerWith('direct');
+      const proxy = await answerWith('proxied');
+
+      vi.stubEnv('http_proxy', proxy.url.replace('http://', scheme));
+      expect(await get(service.url)).toEqual({ text: 'proxied' });
+      vi.stubEnv('no_proxy', '127.0.0.1');
+      expect(await get(service.url)).toEqual({ text: 'direct' });
+    },
+  );
+
+  it.each(['http://pat:100%sure@HOST', 'socks4://pat:sure@HOST', 'pat:sure/x@HOST'])(
+    'with the invalid address %s stops only its own requests, and is not shown',
+    async (address) => {
+      const service = await answerWith('direct');
+      const value = address.replace('HOST', new URL((await answerWith('proxied')).url).host);
+
+      vi.stubEnv('https_proxy', value);
+      expect(await get(service.url)).toEqual({ text: 'direct' });
+
+      vi.stubEnv('http_proxy', value);
+      const { message, whole } = await getProblem(service.url);
+      expect(message).toContain(
+        'through the proxy in http_proxy: its value is invalid; write http://HOST:PORT',
+      );
+      expect(whole).not.toMatch(/pat:|sure/);
+
+      vi.stubEnv('no_proxy', '127.0.0.1');
+      expect(await get(service.url)).toEqual({ text: 'direct' });
+    },
+  );
+
+  it('that is down is named without its address, and not blamed for a direct request', async () => {
+    const service = await answerWith('direct');
+    const proxy = await answerWith('proxied');
+    for (const { server } of [service, proxy]) await once(server.close(), 'close');
+    vi.stubEnv('http_proxy', proxy.url);
+
+    const { message, remedy, whole } = await getProblem(service.url);
+    expect(message).toMatch(/through the proxy in http_proxy: fetch failed: ECONNREFUSED$/);
+    expect(remedy).toContain('check http_proxy, or add 127.0.0.1 to NO_PROXY');
+    expect(whole).not.toContain(new URL(proxy.url).port);
+
+    vi.stubEnv('no_proxy', '*');
+    expect((await getProblem(service.url)).message).not.toContain('proxy');
+  });
+
+  it('is named with the status of its refusal', async () => {
+    const service = await answerWith('direct');
+    const proxy = await listen((_, response) => response.writeHead(502).end());
+    proxy.server.on('connect', (_, socket) => socket.end('HTTP/1.1 407 Login\r\ncontent-length: 0\r\n\r\n'));
+    vi.stubEnv('http_proxy', proxy.url).stubEnv('https_proxy', proxy.url);
+
+    expect((await getProblem(service.url)).message).toContain('returned 502 through the proxy in http_proxy');
+    expect((await getProblem(service.url.replace('http', 'https'))).message).toMatch(
+      /through the proxy in https_proxy: .*407/,
+    );
+  });
+
+  it.each([
+    ['https://api.prices.test/', 'prices.test', false],
+    ['https://prices.test/', 'other.test, .Prices.test.', false],
+    ['https://myprices.test/', 'prices.test', true],
+    ['https://prices.test/', '*.prices.test', true],
+    ['https://api.prices.test/', '*.prices.test', false],
+    ['https://prices.test/', 'prices.test:443', false],
+    ['http://prices.test/', 'prices.test:443', true],
+    ['http://[::1]:8080/', '::1', false],
+    ['http://[::1]:8080/', '[::1]:8080', false],
+    ['http://[::1]:8080/', '[::1]:80', true],
+    ['http://10.0.0.1/', '10.0.0.0/8', true],
+    ['https://prices.test/', 'a.test *', false],
+  ])('for %s with NO_PROXY=%s: %s', (url, exempt, isProxied) => {
+    vi.stubEnv('HTTP_PROXY', 'proxy.test:3128').stubEnv('NO_PROXY', exempt);
+
+    expect(createSystemPorts().nameProxy(url)?.toUpperCase()).toBe(isProxied ? 'HTTP_PROXY' : undefined);
+  });
+});
+
+describe('a redirect', () => {
+  /** The first answer redirects. Returns the result, and the URLs that were requested. */
+  async function follow(url, location) {
+    const asked = [];
+    const fetch = async (each) =>
+      asked.push(each) === 1
+        ? new Response('', { status: 302, headers: { location } })
+        : new Response('prices');
+    const ports = { ...createSystemPorts(), fetch };
+
+    const { text, problem } = await requestWithRetry(url, ports, RETRY_LIMITS, new AbortController().signal);
+    return [text ?? problem.message, asked];
+  }
+
+  it.each([
+    ['http://a.test/', 'https://b.test/'],
+    ['https://a.test/', 'https://b.test/'],
+  ])('from %s to %s is followed', async (url, location) => {
+    expect(await follow(url, location)).toEqual(['prices', [url, location]]);
+  });
+
+  it.each([
+    ['http://a.test/?token=1', 'from HTTPS to unencrypted HTTP'],
+    ['https://pat@a.test/?token=1', 'to an unusable address'],
+    ['data:,prices', 'to an unusable address'],
+    ['https://', 'to an unusable address'],
+  ])('from HTTPS to %s is refused, and not tried again', async (location, how) => {
+    const url = 'https://a.test/?token=1';
+    expect(await follow(url, location)).toEqual([`a.test redirects ${how}`, [url]]);
+  });
+
+  it('ends if it loops', async () => {
+    let count = 0;
+    const { url } = await listen((_, response) => response.writeHead(307, { location: `/${++count}` }).end());
+
+    expect((await get(url)).problem.message).toMatch(/redirects in a loop$/);
+    expect(count).toBe(21);
+  });
+});
+
 describe('createSystemPorts', () => {
   it('open a new connection for each attempt', async () => {
     const ports = [];
@@ -42,21 +179,6 @@ describe('createSystemPorts', () => {
     });
 
     expect(await get(url)).toEqual({ text: 'prices' });
-  });
-
-  it('use the proxy of the environment, except for the hosts of NO_PROXY', async () => {
-    const service = await listen((_, response) => response.end('direct'));
-    const proxy = await listen((_, response) => response.end('proxied'));
-    proxy.server.on('connect', (_, socket) => {
-      socket.write('HTTP/1.1 200 OK\r\n\r\n');
-      proxy.server.emit('connection', socket);
-    });
-    onTestFinished(() => void vi.unstubAllEnvs());
-
-    vi.stubEnv('http_proxy', proxy.url).stubEnv('no_proxy', '');
-    expect(await get(service.url)).toEqual({ text: 'proxied' });
-    vi.stubEnv('no_proxy', '127.0.0.1');
-    expect(await get(service.url)).toEqual({ text: 'direct' });
   });
 
   it('end a pause when aborted', async () => {

@@ -3,6 +3,7 @@
 import { DAY_MS, HOUR_MS, MINUTE_MS, QUARTER_MS } from '../../../platform/util/time.ts';
 import { TableError } from '../../tables/table.ts';
 import type { ResponseCache } from '../weather/cache.ts';
+import { formatProxy } from '../weather/failures.ts';
 import {
   RETRY_LIMITS,
   type RequestPorts,
@@ -56,7 +57,8 @@ async function request(options: PriceClientOptions, dayMs: number): Promise<Pric
   if ('problem' in reply) {
     const { details, message } = reply.problem;
     // An error body may quote part of the URL.
-    const reason = details?.status === undefined ? message : `HTTP status ${details.status}`;
+    const reason =
+      details?.status === undefined ? message : `HTTP status ${details.status}${formatProxy(details.proxy)}`;
     return { reason, notBeforeMs: reply.notBeforeMs };
   }
   if (reply.text.trim() === '') return { reason: 'the reply is empty' };
