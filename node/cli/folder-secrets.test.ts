@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { cpSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { createServer, request } from 'node:http';
 import { resolve } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { replaceReadKey } from '../daemon/rpc/read-key.ts';
 import { exampleHandlers, rpc, startTestServer } from '../daemon/rpc/testing/server.ts';
@@ -146,6 +147,25 @@ it("keeps a stopped node's read key", async () => {
 it.each(['keep-alive', 'close'])('writes through a proxy whose connections are %s', async (connection) => {
   const node = await startNode();
   const proxy = await listen(0, relayTo(node.url, connection));
+
+  expect(await runTyped(`mine stop --rpc ${proxy.url} --data-dir home`)).toMatchObject({ code: 0 });
+  expect(node.stops).toHaveLength(1);
+});
+
+it.each([
+  'HTTP/1.1 200 OK\r\nUpgrade: h2\r\nConnection: Upgrade, close\r\nContent-Length: LENGTH',
+  'HTTP/1.0 200 OK\r\nContent-Length: LENGTH',
+  'HTTP/1.1 200 OK',
+])('writes through a proxy that closes after the head %j', async (head) => {
+  const node = await startNode();
+  const proxy = await listen(0, (incoming) => {
+    const options = { method: 'POST', headers: incoming.headers, agent: false };
+    const forwarded = request(node.url, options, async (answer) => {
+      const body = await text(answer);
+      incoming.socket.end(`${head.replace('LENGTH', Buffer.byteLength(body))}\r\n\r\n${body}`);
+    });
+    incoming.pipe(forwarded);
+  });
 
   expect(await runTyped(`mine stop --rpc ${proxy.url} --data-dir home`)).toMatchObject({ code: 0 });
   expect(node.stops).toHaveLength(1);

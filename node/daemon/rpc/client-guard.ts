@@ -4,7 +4,14 @@
  */
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { Agent, type AgentOptions, type IncomingMessage, type RequestOptions, request } from 'node:http';
+import {
+  Agent,
+  type AgentOptions,
+  type ClientRequest,
+  type IncomingMessage,
+  type RequestOptions,
+  request,
+} from 'node:http';
 import { Agent as TlsAgent, request as tlsRequest } from 'node:https';
 import type { Socket } from 'node:net';
 import { answerOf, connectionError, foreignResponse, readJson } from './client-errors.ts';
@@ -66,7 +73,8 @@ async function checkListener(socket: Socket, line: Line, secret: GuardedSecret):
     const headers = { ...line.openHeaders, connection: 'keep-alive' };
     const defaultPort = usesTls(url) ? 443 : 80;
     const response = await postJson(url, call, { headers, defaultPort, createConnection: () => socket });
-    staysOpen = response.headers.connection?.toLowerCase() !== 'close';
+    // Node's verdict covers every way in which HTTP can announce the end of a connection.
+    staysOpen = (response as IncomingMessage & { req: ClientRequest }).req.shouldKeepAlive;
 
     const body = await readJson(response, url);
     if ((body as { jsonrpc?: unknown } | null)?.jsonrpc !== '2.0')
