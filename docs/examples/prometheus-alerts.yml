@@ -9,6 +9,18 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} does not answer.'
 
+      # A node that keeps coming back is never down for five minutes, and each restart resets its other alerts.
+      - alert: WattmeshRestartLoop
+        expr: changes(process_start_time_seconds{job=~"wattmesh.*"}[20m]) >= 3
+        annotations:
+          summary: '{{ $labels.instance }} restarted {{ $value }} times in 20 minutes. Run wattmesh doctor and wattmesh logs there.'
+
+      # Lasts until the node restarts.
+      - alert: WattmeshBugCaught
+        expr: wattmesh_bugs_total > 0
+        annotations:
+          summary: '{{ $labels.instance }} caught a bug. Run wattmesh doctor there, and report it.'
+
       # Compares the nodes of one job, so it needs at least two.
       - alert: WattmeshNodeLagging
         expr: max by (job) (wattmesh_chain_height) - on (job) group_right () wattmesh_chain_height > 10

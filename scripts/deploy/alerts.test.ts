@@ -8,8 +8,8 @@ const read = (path: string) => parse(readFileSync(new URL(path, import.meta.url)
 const rules = read('../../docs/examples/prometheus-alerts.yml').groups.flatMap((group) => group.rules);
 
 it.each(rules)('$alert uses a metric and labels that exist', ({ expr, annotations }) => {
-  const known = { ...METRICS, up: {} };
-  const names = expr.match(/\bup\b|wattmesh_\w+/g);
+  const known = { ...METRICS, up: {}, process_start_time_seconds: {} };
+  const names = expr.match(/\bup\b|(?:wattmesh|process)_\w+/g);
   expect(Object.keys(known)).toEqual(expect.arrayContaining(names));
 
   for (const [, label] of annotations.summary.matchAll(/\$labels\.(\w+)/g))

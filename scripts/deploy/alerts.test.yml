@@ -21,6 +21,47 @@ tests:
             exp_annotations:
               summary: down does not answer.
 
+  # The looping node answers only one scrape in five, which is enough to keep WattmeshNodeDown from firing.
+  - interval: 1m
+    input_series:
+      - series: process_start_time_seconds{job="wattmesh", instance="looping"}
+        values: '_x4 240 stale _x3 540 stale _x3 840 stale _x3 1140 stale'
+      - series: up{job="wattmesh", instance="looping"}
+        values: '0 0 0 0 1 0 0 0 0 1 0 0 0 0 1 0 0 0 0 1 0'
+      - series: process_start_time_seconds{job="wattmesh", instance="restarted-twice"}
+        values: '1x5 360x5 720x40'
+      - series: process_start_time_seconds{job="printer", instance="other-program"}
+        values: '0+60x50'
+    alert_rule_test:
+      - alertname: WattmeshNodeDown
+        eval_time: 18m
+        exp_alerts: []
+      - alertname: WattmeshRestartLoop
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { job: wattmesh, instance: looping }
+            exp_annotations:
+              summary: looping restarted 3 times in 20 minutes. Run wattmesh doctor and wattmesh logs there.
+      - alertname: WattmeshRestartLoop
+        eval_time: 40m
+        exp_alerts: []
+
+  - interval: 1m
+    input_series:
+      - series: wattmesh_bugs_total{job="wattmesh", instance="buggy"}
+        values: '0x9 1'
+      - series: wattmesh_bugs_total{job="wattmesh", instance="healthy"}
+        values: '0x10'
+      - series: wattmesh_bugs_total{job="wattmesh", instance="restarted"}
+        values: '2x7 0x2'
+    alert_rule_test:
+      - alertname: WattmeshBugCaught
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: { job: wattmesh, instance: buggy }
+            exp_annotations:
+              summary: buggy caught a bug. Run wattmesh doctor there, and report it.
+
   - interval: 1m
     input_series:
       - series: wattmesh_chain_height{job="wattmesh", instance="best"}

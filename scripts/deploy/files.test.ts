@@ -1,13 +1,13 @@
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { createMetrics, METRICS, type MetricValues } from '../../node/platform/metrics/registry.ts';
 import { readYaml } from '../../testnet/deploy/compose/testing/yaml.ts';
-import { PANELS } from './dashboard.ts';
 import { composeFiles } from './files.ts';
 import { helmFiles } from './helm.ts';
+import { PANELS } from './panels.ts';
 import { DESCRIPTION_FLAGS } from './testnet.ts';
 import { yamlText } from './yaml.ts';
 
@@ -76,6 +76,19 @@ describe('the Compose files', () => {
       }
       for (const { source } of configs) expect(FILES.has(compose.configs[source]!.file.slice(2))).toBe(true);
     }
+  });
+
+  it('give Prometheus the shipped alert rules', () => {
+    const readMounted = (path) => {
+      const { source } = compose.services.prometheus.configs.find(({ target }) => target === path);
+      return readYaml(FILES.get(posix.basename(compose.configs[source].file)))[0];
+    };
+    const { rule_files: names } = readMounted('/etc/prometheus/prometheus.yml');
+    const shipped = readFileSync(join(FOLDER, '../../../docs/examples/prometheus-alerts.yml'), 'utf8');
+
+    expect(names.map((name) => readMounted(posix.resolve('/etc/prometheus', name)))).toEqual(
+      readYaml(shipped),
+    );
   });
 
   it('take the genesis time from the environment, and start nothing without it', () => {
@@ -155,7 +168,8 @@ it('has the current options in the Helm chart (otherwise run node scripts/compos
 });
 
 describe('the dashboard', () => {
-  const WORDS = new Set(['sum', 'max', 'min', 'rate', 'increase', 'by', 'up', 'author', 'member', 'code']);
+  const LABELS = ['author', 'member', 'code', 'state', 'version', 'build'];
+  const WORDS = new Set(['sum', 'max', 'min', 'rate', 'increase', 'by', 'up', ...LABELS]);
   const expressions = PANELS.flatMap(({ title, queries }) =>
     queries.map(([, text]) => [title, text] as const),
   );
@@ -183,6 +197,12 @@ describe('the dashboard', () => {
           expect(isRate, `${title}: ${name}`).toBe(isCounter);
       }
     }
+  });
+
+  it('limits every metric to the chosen job', () => {
+    const { panels } = JSON.parse(FILES.get('grafana-dashboard.json'));
+    for (const { expr } of panels.flatMap(({ targets }) => targets))
+      expect(expr.replace(/\w+\{job="\$job"\}/g, ''), expr).not.toMatch(/_|\bup\b/);
   });
 
   it('has balanced queries, and panels that fit', () => {

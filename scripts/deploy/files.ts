@@ -1,6 +1,7 @@
 /**
  * The Compose files of a testnet: nodes, simulated meters, broker, Prometheus, Grafana and, with steps, the report.
  */
+import { readFileSync } from 'node:fs';
 import { type ManifestNode, processesOf } from '../../node/inputs/community/manifest.ts';
 import { dashboardFile } from './dashboard.ts';
 import { type ComposeFolders, type ComposeTestnet, readComposeTestnet } from './testnet.ts';
@@ -19,6 +20,7 @@ const GENESIS_PROTOCOL = '$' + '{WATTMESH_GENESIS_PROTOCOL:-}';
 const PROTOCOL_OPTION = '$$' + '{WATTMESH_GENESIS_PROTOCOL:+--protocol=$$WATTMESH_GENESIS_PROTOCOL}';
 const METERS_PORT = 8646;
 const BROKER = 'mqtt://broker:1883';
+const ALERT_RULES = new URL('../../docs/examples/prometheus-alerts.yml', import.meta.url);
 const NOTICE = '# Made by `node scripts/compose.mjs` from the preset. Do not edit.\n';
 /** A required environment variable: Compose refuses to start without it. */
 const GENESIS_TIME =
@@ -139,7 +141,10 @@ function watchServices(): Record<string, Yaml> {
     prometheus: {
       image: 'prom/prometheus:v3.5.0',
       ...COMMON,
-      configs: [{ source: 'prometheus', target: '/etc/prometheus/prometheus.yml' }],
+      configs: [
+        { source: 'prometheus', target: '/etc/prometheus/prometheus.yml' },
+        { source: 'prometheus-alerts', target: '/etc/prometheus/prometheus-alerts.yml' },
+      ],
       volumes: ['prometheus:/prometheus'],
       ports: ['127.0.0.1:9090:9090'],
     },
@@ -185,6 +190,7 @@ function composeFile(testnet: ComposeTestnet): Record<string, Yaml> {
     configs: {
       mosquitto: { file: './mosquitto.conf' },
       prometheus: { file: './prometheus.yml' },
+      'prometheus-alerts': { file: './prometheus-alerts.yml' },
       'grafana-source': { file: './grafana-source.yml' },
       'grafana-provider': { file: './grafana-provider.yml' },
       'grafana-dashboard': { file: './grafana-dashboard.json' },
@@ -221,6 +227,7 @@ export async function composeFiles(
       'prometheus.yml',
       yaml({
         global: { scrape_interval: '5s' },
+        rule_files: ['prometheus-alerts.yml'],
         scrape_configs: [
           {
             job_name: 'wattmesh',
@@ -238,6 +245,7 @@ export async function composeFiles(
         ],
       }),
     ],
+    ['prometheus-alerts.yml', NOTICE + readFileSync(ALERT_RULES, 'utf8')],
     [
       'grafana-source.yml',
       yaml({

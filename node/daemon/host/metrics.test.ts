@@ -136,6 +136,7 @@ it('reports no hashes without a miner, and NaN for what a light node does not kn
     throw new WattmeshError({ code: 'LIGHT_DISABLED', message: 'not stored', remedy: '' });
   };
   const light = createNode({ ...STATE, market: refuse, systemBalance: refuse });
+  light.store.isLight = true;
 
   expect(
     await scrape({ ...light, miner: null, clockOffset: () => null, measureDiskSpace: () => null }),
@@ -146,6 +147,7 @@ it('reports no hashes without a miner, and NaN for what a light node does not kn
     wattmesh_miner_declared_hashes_per_second: 0,
     wattmesh_clock_offset_seconds: Number.NaN,
     wattmesh_disk_free_bytes: Number.NaN,
+    wattmesh_mesh_peers: Number.NaN,
     wattmesh_market_next_step_to_clear: Number.NaN,
     wattmesh_market_next_step_to_settle: Number.NaN,
     wattmesh_fund_euros: Number.NaN,

@@ -400,6 +400,8 @@ services:
     configs:
       - source: prometheus
         target: /etc/prometheus/prometheus.yml
+      - source: prometheus-alerts
+        target: /etc/prometheus/prometheus-alerts.yml
     volumes:
       - prometheus:/prometheus
     ports:
@@ -434,6 +436,8 @@ configs:
     file: ./mosquitto.conf
   prometheus:
     file: ./prometheus.yml
+  prometheus-alerts:
+    file: ./prometheus-alerts.yml
   grafana-source:
     file: ./grafana-source.yml
   grafana-provider:

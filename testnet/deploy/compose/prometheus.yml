@@ -1,6 +1,8 @@
 # Made by `node scripts/compose.mjs` from the preset. Do not edit.
 global:
   scrape_interval: 5s
+rule_files:
+  - prometheus-alerts.yml
 scrape_configs:
   - job_name: wattmesh
     metrics_path: /metrics
