@@ -56,9 +56,8 @@ async function startMiner(dataDir = createFolder()) {
   vi.mocked(createMiner).mockReturnValue({ ...miner, start: ignore, stop: ignore });
   vi.mocked(serveRpc).mockResolvedValue({ url: '', onTip: ignore, onCoreEvent: ignore, stop: ignore });
 
-  const printed = [];
-  const { stop } = await startNode({ dataDir, narrate: (line) => printed.push(line) });
-  const [{ access }] = vi.mocked(serveRpc).mock.lastCall;
+  const { stop } = await startNode({ dataDir });
+  const [{ access, warnings }] = vi.mocked(serveRpc).mock.lastCall;
   const [{ onFound }] = vi.mocked(createMiner).mock.lastCall;
   const monitor = await startWarningMonitor(access, { info: ignore, warn: ignore });
   onTestFinished(stop);
@@ -79,7 +78,7 @@ async function startMiner(dataDir = createFolder()) {
     readings: () => gateway.receive(message),
   };
   await until('the start has written everything', () => access.listPendingWrites().length === 0);
-  return { access, printed, stop, look, write };
+  return { access, warnings, stop, look, write };
 }
 
 /** Holds each batch of one database inside LevelDB's driver, until it is let through. */
@@ -201,16 +200,18 @@ it('warns below both 500 MB and a tenth of the disk, and stays ready', async () 
   expect(node.look()).toEqual(low(20));
 });
 
-it('says on the terminal and in the log which salvaged databases may lack records', async () => {
+it('warns of each salvaged database, and logs that it may lack records', async () => {
   const dataDir = createFolder();
   const first = await startMiner(dataDir);
   await first.stop();
-  expect(first.printed).toEqual([]);
+  expect(first.warnings).toEqual([]);
 
   for (const path of ['chain/data', 'outbox/data', 'readings']) rmSync(join(dataDir, path, 'CURRENT'));
-  const { printed } = await startMiner(dataDir);
+  const { warnings } = await startMiner(dataDir);
 
-  const named = printed.map((line) => basename(/^warning: (.*?): .* may be missing/.exec(line)[1]));
+  const named = warnings.map(({ message }) =>
+    basename(/database (.*?) had .* may be missing/.exec(message)[1]),
+  );
   expect(named).toEqual(['chain', 'outbox', 'readings']);
   expect(readFileSync(join(dataDir, 'node.log'), 'utf8').match(/may be missing/g)).toHaveLength(3);
 });

@@ -14,13 +14,13 @@ import { IS_WINDOWS } from '../../platform/util/testing/platform.ts';
 import { until } from '../../platform/util/testing/until.ts';
 import { createRpcServer } from '../rpc/server.ts';
 import { genesisFileText, writeNodeFolder } from '../setup/node-folder.ts';
+import { folderReport } from '../warnings/folder.ts';
 import { logEarlyFailure } from './fatal-log.ts';
 import { createManualMiner } from './testing/crash-world.ts';
 import { startWatchedNode } from './watched-node.ts';
 
 vi.mock('../../platform/miner/miner.ts', () => ({ createMiner: vi.fn() }));
 vi.mock('../../platform/p2p/network.ts', () => ({ createNetwork: vi.fn() }));
-vi.mock('./checkpoint-start.ts', () => ({ startFromCheckpoint: async () => {} }));
 vi.mock('../rpc/server.ts', () => ({ createRpcServer: vi.fn() }));
 
 const plan = { preset: 'demo', seed: '7', timeMs: Date.now() - 2000, portBase: 1, miners: 1, members: 1 };
@@ -77,7 +77,7 @@ const readFatalLines = () =>
     .filter(({ level }) => level === 60);
 
 /** A start moves the previous run's records into a table. */
-async function startWithoutTables() {
+async function startWithoutTables({ isStopped = false } = {}) {
   const { miner, find } = createManualMiner();
   vi.mocked(createMiner).mockReturnValue({ ...miner, start() {}, stop() {}, stats: () => ({}) });
   const first = await start();
@@ -85,6 +85,7 @@ async function startWithoutTables() {
   await until('a block', async () => (await first.handlers.chain_getInfo({}, {})).height > 0);
   await first.stop();
   const node = await start();
+  if (isStopped) await node.stop();
 
   const tables = globSync('data/*.ldb', { cwd: folder.chain });
   expect(tables).not.toEqual([]);
@@ -124,9 +125,9 @@ it.each(['chain', 'outbox'])('starts without %s, and warns until it stops', asyn
   expect(await (await start()).listMissing()).toEqual([]);
 });
 
-it('also warns if that start fails', async () => {
+it.each(['.', 'data/CURRENT'])('also warns if the start fails that lacks outbox/%s', async (path) => {
   await startAndStop();
-  rmSync(folder.outbox, { recursive: true });
+  rmSync(join(folder.outbox, path), { recursive: true });
   vi.mocked(createNetwork).mockRejectedValue(new Error('no network'));
 
   const printed = [];
@@ -145,19 +146,33 @@ it.each([
   expect(await (await start()).listMissing()).toEqual([]);
 });
 
-it('misses no chain at the first start with a checkpoint, but at a later one', async () => {
-  const settings = [`chain.checkpoint=64:${'ab'.repeat(32)}`];
-  const startWithoutDatabases = async () => {
-    for (const dir of [folder.chain, folder.outbox]) rmSync(dir, { recursive: true });
-    const node = await start({ settings });
-    const missing = await node.listMissing();
-    await node.stop();
-    return missing.map(({ message }) => /(\w+) was deleted/.exec(message)[1]);
-  };
+it.each(['chain', 'outbox'])('advises putting %s back only until the next start', async (name) => {
   await startAndStop();
+  renameSync(folder[name], `${folder.root}.moved`);
+  expect(folderReport(folder.root, {}).warnings[0].remedy).toContain('put it back before the next start');
 
-  expect(await startWithoutDatabases()).toEqual(['outbox']);
-  expect(await startWithoutDatabases()).toEqual(['chain', 'outbox']);
+  const [{ remedy }] = await (await start()).listMissing();
+  expect(remedy).not.toContain('back');
+  expect(remedy).toContain(name === 'chain' ? 'must sync before mining' : 'before you repeat a write');
+});
+
+it('warns of tables that were deleted while it was down, until it stops', async () => {
+  const first = await startWithoutTables({ isStopped: true });
+  expect(first.losses).toEqual([]);
+
+  const node = await start();
+  expect(await node.listMissing()).toMatchObject([
+    {
+      message: expect.stringContaining(
+        `${folder.chain} had lost or corrupt files, so records may be missing`,
+      ),
+      remedy: expect.stringContaining('must sync before mining'),
+    },
+  ]);
+  expect(node.printed.filter((text) => text.includes('DATABASE_MISSING'))).toHaveLength(1);
+  await node.stop();
+
+  expect(await (await start()).listMissing()).toEqual([]);
 });
 
 it('does not take an interrupted replacement for a loss', async () => {

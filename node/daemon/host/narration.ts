@@ -1,8 +1,5 @@
 /** What `wattmesh start` says on its terminal: the node's addresses, and changes of membership, mining and warnings. */
 import { accountName } from '../../chain/protocol/accounts.ts';
-import type { NodeConfig } from '../../inputs/config/node-config.ts';
-import { createLogger, type Logger } from '../../platform/log/logger.ts';
-import type { StoreLog } from '../../platform/storage/level-open.ts';
 import { addressCommands } from '../../platform/util/printed-commands.ts';
 import { shellWord } from '../../platform/util/shell-word.ts';
 import type { NodeAccess } from '../access/node-access.ts';
@@ -14,14 +11,6 @@ export function addressToFolder(text: string, dataDir: string): string {
   return addressCommands(text, (addressee) =>
     ['node', 'stopped-node', 'folder'].includes(addressee) ? ` --data-dir ${shellWord(dataDir)}` : '',
   );
-}
-
-/** Opens the node's log, through which its stores can also tell the terminal of lost records. */
-export function openNodeLog(path: string, config: NodeConfig, print: StoreLog['print']): Logger & StoreLog {
-  const log = createLogger({ path, ...config.log, node: config.name });
-
-  // With this setting, the log already writes its warnings to the terminal.
-  return print === undefined || config.log.stderr ? log : Object.assign(log, { print });
 }
 
 export function describeAddresses({ url, p2p }: { url: string; p2p: readonly string[] }): string[] {

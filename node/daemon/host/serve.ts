@@ -24,6 +24,7 @@ import { createTotalsUpdater } from '../api/updater.ts';
 import { createSolarLog } from '../roles/member/solar-log.ts';
 import { calendarNow } from '../roles/metering/metering.ts';
 import type { HomeDocument } from '../rpc/home/document.ts';
+import type { Warning } from '../rpc/schema/warnings.ts';
 import { createRpcServer, type RpcServerOptions } from '../rpc/server.ts';
 import { startWarningMonitor, withWarnings } from '../warnings/monitor.ts';
 import type { Assembly } from './assembly.ts';
@@ -164,11 +165,11 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
   const secrets = prepareSecrets(given);
   forgetKilledRun(given);
 
-  const hostWarnings = [...given.warnings];
+  const pageWarnings: Warning[] = [];
   const monitor = await startWarningMonitor(
     access,
     log,
-    hostWarnings,
+    () => [...given.warnings, ...pageWarnings],
     narrate && createNarrator(access, narrate),
   );
   const unrecorded = withWarnings(createHandlers(access), monitor);
@@ -197,7 +198,7 @@ export async function serveRpc(given: ServeOptions): Promise<Served> {
   const homeNetwork = await serveHomeNetwork(given, document).catch(async (error: unknown) => {
     // An optional page must not stop metering and voting.
     if (error instanceof WattmeshError && error.code === 'HOME_PAGE_LISTEN_FAILED') {
-      hostWarnings.push({
+      pageWarnings.push({
         code: error.code,
         message: error.message,
         remedy: `${error.remedy}, then restart`,

@@ -4,7 +4,7 @@ import { readNodeConfig } from '../../inputs/config/layers.ts';
 import type { WarningReport } from '../rpc/schema/warnings.ts';
 import { stripWarning } from '../rpc/warning-cause.ts';
 import { readGenesis } from '../store/chain/open-chain.ts';
-import { findMissingDatabases } from './databases.ts';
+import { findMissingWhileStopped } from './databases.ts';
 import { priceNotices, priceWarnings } from './prices.ts';
 import { homeNotices, readSimulatedPeriods } from './simulated-home.ts';
 
@@ -19,10 +19,7 @@ export function folderReport(
 
   const { genesis } = readGenesis(folder.genesis, { development: true });
   return {
-    warnings: [
-      ...findMissingDatabases(folder, config.chain.checkpoint),
-      ...priceWarnings(config, genesis, null).map(stripWarning),
-    ],
+    warnings: [...findMissingWhileStopped(folder), ...priceWarnings(config, genesis, null).map(stripWarning)],
     notices: [...homeNotices(config, readSimulatedPeriods(dataDir)), ...priceNotices(config, genesis)],
   };
 }

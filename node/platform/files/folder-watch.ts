@@ -131,7 +131,7 @@ function explainLoss(absent: readonly HeldFolder[]): WattmeshError {
   return new WattmeshError({
     code: 'FOLDER_GONE',
     message: `stopped because ${causes.join('; and ')}`,
-    remedy: `put back what was only moved, because the next start creates an empty database; otherwise ${remedies}`,
+    remedy: `put back what was only moved, unless the node has started again and so has a newer database; otherwise ${remedies}`,
     details: { path: lost[0]!.dir },
   });
 }

@@ -15,20 +15,18 @@ import { causesOf, lockedError, noLocksError, storeError } from './store-errors.
 export type StoreLog = {
   info(fields: object, message: string): void;
   warn(fields: object, message: string): void;
-  /** Prints a line on the terminal of `start`; absent if nobody reads one. */
-  print?(line: string): void;
+  /** Told of each database that has or may have lost records. */
+  onLoss?(dir: string): void;
 };
 
-/** Says in the log, and on the terminal, that the database in `fields.dir` has or may have lost records. */
+/** Reports that the database in `fields.dir` has or may have lost records. */
 export function warnOfLoss(
   log: StoreLog,
   fields: { dir: string; [name: string]: unknown },
   message: string,
 ): void {
   log.warn(fields, message);
-  log.print?.(
-    `warning: ${fields.dir}: ${message}\n  see "Damaged stores and full disks" in docs/guides/maintenance.md`,
-  );
+  log.onLoss?.(fields.dir);
 }
 
 export type GuardedDb = {
@@ -86,7 +84,7 @@ export async function openGuardedDb(
     const unwatch = loss === undefined ? undefined : watchLevel(db, { dir, data, listLive }, loss);
     closers.unshift(async () => unwatch?.());
 
-    await warnOfDroppedWrites(folders.data, log);
+    await warnOfDroppedWrites(dir, folders.data, log);
     let closing: Promise<void> | undefined;
     db.close = () => {
       closing ??= release();
@@ -110,7 +108,7 @@ function requireDatabase(dir: string, data: string, loss: DatabaseLoss): void {
 }
 
 /** LevelDB skips damaged parts of its write-ahead log and reports that only in its own LOG file. */
-async function warnOfDroppedWrites(data: string, log: StoreLog): Promise<void> {
+async function warnOfDroppedWrites(dir: string, data: string, log: StoreLog): Promise<void> {
   // On Windows, LevelDB writes no LOG below a folder whose name has an accent.
   const path = join(data, 'LOG');
   if (!existsSync(path)) return;
@@ -119,7 +117,7 @@ async function warnOfDroppedWrites(data: string, log: StoreLog): Promise<void> {
   let bytes = 0;
   for (const [, count] of text.matchAll(/\.log: dropping (\d+) bytes/g)) bytes += Number(count);
   if (bytes > 0)
-    warnOfLoss(log, { dir: data, bytes }, 'the write-ahead log is corrupt: some recent records are lost');
+    warnOfLoss(log, { dir, bytes }, 'the write-ahead log is corrupt: some recent records are lost');
 }
 
 async function prepareFolder(dir: string, foldersOf: (root: string) => StoreFolders): Promise<string> {

@@ -22,7 +22,14 @@ import { idleFolderOf } from './actions.ts';
 
 type ResyncArguments = FolderArguments & { yes: boolean; undo: string | undefined };
 
-const LOG: StoreLog = { info() {}, warn: (_, message) => printWarning(message) };
+const LOG: StoreLog = {
+  info() {},
+  warn: (_, message) => printWarning(message),
+  onLoss: () =>
+    printWarning(
+      'a miner may have lost records of its signatures, and must sync before mining: start it with --set mining.enabled=false',
+    ),
+};
 
 /** The database of the node's chain. Throws DATA_NOT_FOUND. */
 function chooseDatabase(folder: DataFolder): string {

@@ -140,7 +140,7 @@ async function live(specimen: IntactFolder, dir: string): Promise<Result> {
   });
   if (first === null) {
     const { code, remedy } = refusal!;
-    assert(remedy.startsWith('Move this folder away and start again'), `a remedy that works: ${remedy}`);
+    assert(code === 'STORE_DAMAGED', `a remedy that works: ${remedy}`);
     await rename(dir, `${dir}-away`);
     await rm(`${dir}-away`, { recursive: true });
     const rerun = await run(specimen, dir);

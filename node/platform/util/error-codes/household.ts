@@ -61,7 +61,10 @@ export const HOUSEHOLD_ERRORS = {
   METER_TOPIC_SHARED: ['failure', 'Another home uses the same meter id at the broker.'],
   NETWORK_SPLIT: ['failure', 'An injected link fault cuts this node off from others.'],
   NO_PEERS: ['failure', 'The node has no peer; `status` lists the last result of each seed.'],
-  DATABASE_MISSING: ['failure', 'A database that the folder had at the previous start was deleted or moved.'],
+  DATABASE_MISSING: [
+    'failure',
+    'A database was deleted or moved since the previous start, or may have lost records.',
+  ],
   PORT_CHANGED: ['failure', 'The node could not listen on the port that it had chosen, and took another.'],
   PORT_MAPPING_FAILED: ['failure', 'The router did not forward the announced port.'],
   RELAY_FAILING: ['failure', 'Relayed connections to other homes keep failing.'],

@@ -66,7 +66,7 @@ export const NODE_ERRORS = {
   ],
   STORED_FINAL_BLOCK_INVALID: ['failure', 'A stored final block breaks a rule of this build.'],
   STORE_CLOSED: ['failure', 'The store is closed.'],
-  STORE_DAMAGED: ['failure', 'The store cannot be recovered; move it away to resync from peers.'],
+  STORE_DAMAGED: ['failure', 'The store is corrupt; restart the node, or else run `data resync`.'],
   STORE_IO_FAILED: ['failure', 'A disk read or write failed; check the system log.'],
   STORE_LOCKED: ['failure', 'Another process is using the store.'],
   STORE_LOW_SPACE: ['failure', 'The disk has less than 500 MB and less than a tenth of its size free.'],
