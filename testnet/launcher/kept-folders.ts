@@ -3,7 +3,7 @@
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { isLackOfSpace } from '../../node/platform/files/no-space.ts';
-import { inspectTestnet } from '../launcher/inventory.ts';
+import { inspectTestnet } from './inventory.ts';
 
 export const TEMPORARY_PREFIX = 'wattmesh-testnet-';
 const MAX_KEPT = 20;
@@ -49,4 +49,9 @@ export function keepFolder(dir: string): void {
     // A full disk may be why the test has failed. The folder then stays until somebody deletes it.
     if (!isLackOfSpace(error)) throw error;
   }
+}
+
+/** Takes a kept folder out of the clean-up for good. */
+export function adoptFolder(dir: string): void {
+  if (readKeptMs(dir) !== null) rmSync(markPath(dir), { force: true });
 }

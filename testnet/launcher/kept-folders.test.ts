@@ -2,9 +2,10 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, utimesSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { ownRecord } from '../launcher/processes.ts';
-import { writeNodeProcess } from '../launcher/state.ts';
 import { keepFolder } from './kept-folders.ts';
+import { ownRecord } from './processes.ts';
+import { writeNodeProcess } from './state.ts';
+import { openTestnet } from './up.ts';
 
 function openParent() {
   const parent = mkdtempSync(join(tmpdir(), 'wattmesh-kept-'));
@@ -16,7 +17,7 @@ function openParent() {
     /** Keeps the folders with these numbers, one second apart. */
     keep(from, until) {
       for (let number = from; number < until; number++) {
-        mkdirSync(locate(number));
+        mkdirSync(locate(number), { recursive: true });
         keepFolder(locate(number));
         utimesSync(join(locate(number), 'kept'), number, number);
       }
@@ -44,4 +45,15 @@ it('deletes no folder of a running test, no copy, and none that was started agai
 
   keep(2, 23);
   expect(listGone('live', 'copy', 0, 1, 2, 3)).toEqual([0, 2]);
+});
+
+it('deletes no folder that was resumed, and has stopped since', async () => {
+  const { locate, keep, listGone } = openParent();
+  const dir = locate(0);
+  await (await openTestnet({ dir, miners: 1, prosumers: 0, fresh: true })).ports.releaseAll();
+  keep(0, 2);
+
+  await (await openTestnet({ dir, fresh: false })).ports.releaseAll();
+  keep(2, 22);
+  expect(listGone(0, 1, 2)).toEqual([1]);
 });
