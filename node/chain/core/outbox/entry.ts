@@ -21,9 +21,10 @@ export interface OutboxEntry {
   /** Counts the node's own transactions from 1. */
   readonly number: number;
   readonly transaction: Transaction;
-  /** Wall time and tip height at which the node accepted it. */
+  /** Wall time at which the node accepted it. */
   readonly acceptedMs: number;
-  readonly acceptedHeight: number;
+  /** The tip's height at that time; 0 if the node has left that chain since. */
+  acceptedHeight: number;
   /** Market clock from which a block may include it. */
   readonly opensAtMs: number;
   /** A client asked for it, and must be told if it is dropped. The node's agent and roles look after their own. */

@@ -97,6 +97,8 @@ export interface OutboxMachine {
   readonly entries: Map<string, Entry>;
   readonly unsettled: Set<Entry>;
   readonly waiting: Set<Entry>;
+  /** Entries that were settled before this start, until this chain confirms their block. Lowest block first. */
+  readonly unconfirmed: Set<Entry>;
   /** The entry that holds each slot. */
   readonly slots: Map<string, Entry>;
   readonly submissions: Map<Entry, Submission>;
@@ -122,6 +124,8 @@ export interface OutboxMachine {
   nextRequestId: number;
 
   now: Now;
+  /** Wall time of the first event. */
+  startedMs: number | null;
   effects: Effect[];
   coreWakeMs: number;
 }

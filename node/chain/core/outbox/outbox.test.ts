@@ -1,138 +1,22 @@
 import { describe, expect, it } from 'vitest';
-import { genesisAnchorOf, restoreChain } from '../../../daemon/store/chain/restore.ts';
-import { attachOutbox } from '../../../daemon/store/outbox/attach.ts';
-import { openOutboxStore } from '../../../daemon/store/outbox/outbox-store.ts';
-import { createMemoryStore } from '../../../platform/storage/testing/memory-store.ts';
-import { createRng } from '../../../platform/util/rng.ts';
-import { createGenesisBlock } from '../../consensus/genesis.ts';
-import { createTestChain, mineBlock, signTransaction } from '../../consensus/testing/helpers.ts';
-import { accountSigner, ask, cancel, decree } from '../../market/testing/helpers.ts';
-import { orderWindow, revealWindow } from '../../market/windows.ts';
-import { announce, BlockAnnouncement } from '../../protocol/announcement.ts';
-import { createBody, decode, encode, transactionIdHex } from '../../protocol/codec.ts';
-import { SubmitAnswer } from '../../protocol/follow-wire.ts';
-import { State } from '../../protocol/state.ts';
-import { TransactionBatch } from '../../protocol/wire.ts';
-import { createLightCore } from '../light/node.ts';
-import { createCore } from '../node.ts';
+import { mineBlock, signTransaction } from '../../consensus/testing/helpers.ts';
+import { revealWindow } from '../../market/windows.ts';
+import { createBody, transactionIdHex } from '../../protocol/codec.ts';
 import { explainDrop } from './entry.ts';
+import {
+  cancellation,
+  createBareCore,
+  GATE_MS,
+  genesis,
+  lift,
+  MEMBER,
+  mineBranch,
+  order,
+  rules,
+  startNode,
+} from './testing/node.ts';
 
-const { rules, genesisNode, genesisState } = createTestChain({
-  members: 4,
-  miners: 3,
-  params: { revealWindowMs: 2000 },
-});
-const { genesis } = rules;
-const document = { genesis, nonce: createGenesisBlock(genesis, genesisState).signedHeader.header.nonce };
-const MEMBER = 3;
-const GATE_MS = orderWindow(genesis, 0).untilMs;
 const NO_SPACE = { code: 'STORE_NO_SPACE', message: 'the disk is full' };
-
-const order = (sequence, energyWh = 100) =>
-  signTransaction(rules, ask({ step: 0, account: MEMBER, sequence, energyWh, limit: 90_000 }));
-const cancellation = signTransaction(rules, cancel(0, MEMBER));
-const lift = (member) =>
-  signTransaction(
-    rules,
-    decree('suspend', { step: 0, sequence: 0 }, { member, untilStep: 0, evidence: new Uint8Array(32) }),
-  );
-
-function createBareCore(isLight) {
-  const anchor = genesisAnchorOf(document);
-  const given = { rules, rng: createRng(1n) };
-  if (!isLight) {
-    return createCore({
-      ...given,
-      ...restoreChain(anchor, null),
-      snapshotHeights: [],
-      miner: null,
-      mining: false,
-    });
-  }
-
-  return createLightCore({
-    ...{ ...given, genesis: anchor.block, genesisState: anchor.state, headers: [], finalHeight: 0 },
-    members: { members: genesis.members, root: State.fields.members.hashTreeRoot(genesis.members) },
-    accountKey: accountSigner(MEMBER).publicKey,
-  });
-}
-
-/** A node with an empty chain, whose disk and peers the test drives. */
-async function startNode({
-  isLight = false,
-  records = new Map(),
-  limits = {},
-  bare = createBareCore(isLight),
-} = {}) {
-  const store = await openOutboxStore(async () => createMemoryStore(records), rules.genesisRoot);
-  const core = attachOutbox(bare, store, limits);
-  const seen = { answers: [], sent: [], requests: [], writes: [], fates: [] };
-  const now = { wallMs: GATE_MS + 600_000, monoMs: 0 };
-  let submissions = 0;
-
-  function step(event) {
-    for (const effect of core.step(event, { ...now })) {
-      if (effect.type === 'submitted') seen.answers[effect.requestId] = effect.violation?.code ?? 'accepted';
-      if (effect.notice?.type === 'write')
-        seen.fates.push([effect.notice.entry.status, effect.notice.orphaned]);
-      if (effect.type === 'saveOutbox') seen.writes.push(effect);
-      if (effect.protocol === 'submit') seen.requests.push(effect);
-      if (effect.protocol === 'submit' || effect.topic === 'tx') {
-        seen.sent.push(...decode(TransactionBatch, effect.bytes).map(transactionIdHex));
-      }
-    }
-  }
-
-  async function finishWrite(failure = null) {
-    const write = seen.writes.shift();
-    if (failure === null) await store.save(write);
-    step({ type: 'outboxSaved', failure });
-  }
-
-  step({ type: 'wake' });
-  return {
-    ...seen,
-    core,
-    store,
-    step,
-    finishWrite,
-    submit: (transaction) => step({ type: 'submit', requestId: submissions++, transaction }),
-    statusOf: (transaction) => core.outbox.get(transactionIdHex(transaction))?.status,
-    async flush() {
-      while (seen.writes.length > 0) await finishWrite();
-    },
-    wait(ms) {
-      now.monoMs += ms;
-      now.wallMs += ms;
-      step({ type: 'wake' });
-    },
-    /** Answers the oldest offer, of one transaction. */
-    reply(code, message = '') {
-      const verdict = { code: Buffer.from(code), message: Buffer.from(message) };
-      step({
-        type: 'answer',
-        requestId: seen.requests.shift().requestId,
-        bytes: encode(SubmitAnswer, [verdict]),
-      });
-    },
-    connect(blocks) {
-      for (const { block, node } of blocks) {
-        const bytes = encode(BlockAnnouncement, announce(block));
-        step({ type: 'gossip', topic: 'block', messageId: node.idHex, from: 'a', bytes });
-      }
-    },
-  };
-}
-
-/** A branch from the genesis, whose first block has this time and these transactions. */
-function mineBranch(length, { timestampMs = undefined, held = [], author = 0 } = {}) {
-  const blocks = [mineBlock(rules, { parent: genesisNode, state: genesisState, timestampMs, author }, held)];
-  while (blocks.length < length) {
-    const { node, execution } = blocks.at(-1);
-    blocks.push(mineBlock(rules, { parent: node, state: execution.state, author }));
-  }
-  return blocks;
-}
 
 describe('a full node', () => {
   it('neither answers nor sends before the sync, and shares one sync between concurrent submissions', async () => {

@@ -12,6 +12,7 @@
  *
  * `fates.ts` moves entries between these as the tip changes. A fate that rests on a block is undone if that block leaves
  * the main chain, and the entry waits again. Once no reorganisation can change the fate, the entry `isSettled`.
+ * Only a replaced chain database can, so each start checks the settled entries once (`replaced-chain.ts`).
  *
  * An acknowledged transaction is on disk, and is offered until its fate is known. Waiting entries appear in queries of
  * the mempool, so no slot is handed out twice. Readings, reveals and cancellations are *urgent*: they are never refused
@@ -39,6 +40,7 @@ import {
 } from './machine.ts';
 import { nextOfferMs, onOfferAnswer, onPeerDown, onPeerUp, sendOffers } from './offers.ts';
 import { type Relayed, relay } from './repeats.ts';
+import { markUnconfirmed } from './replaced-chain.ts';
 import {
   answer,
   answerDue,
@@ -77,6 +79,7 @@ export function withOutbox<C extends Core>(core: C, options: OutboxOptions): C {
     mempool: createMempoolView(machine),
     step(event, now) {
       machine.now = now;
+      machine.startedMs ??= now.wallMs;
       machine.effects = [];
       handle(machine, event, relayed);
 
@@ -105,6 +108,7 @@ function createMachine(core: Core, options: OutboxOptions): OutboxMachine {
     entries: new Map(),
     unsettled: new Set(),
     waiting: new Set(),
+    unconfirmed: new Set(),
     slots: new Map(),
     submissions: new Map(),
     requests: new Map(options.stored.requests.map((request) => [request.id, request])),
@@ -119,11 +123,13 @@ function createMachine(core: Core, options: OutboxOptions): OutboxMachine {
     peers: new Map(),
     nextRequestId: FIRST_REQUEST_ID,
     now: { wallMs: 0, monoMs: 0 },
+    startedMs: null,
     effects: [],
     coreWakeMs: Number.POSITIVE_INFINITY,
   };
 
   for (const stored of options.stored.entries) addEntry(machine, stored, true);
+  markUnconfirmed(machine);
   return machine;
 }
 

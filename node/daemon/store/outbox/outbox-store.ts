@@ -8,7 +8,7 @@ import {
   type OutboxEntry,
 } from '../../../chain/core/outbox/entry.ts';
 import type { OutboxOptions } from '../../../chain/core/outbox/machine.ts';
-import { decode, encode, kindOf } from '../../../chain/protocol/codec.ts';
+import { decode, encode } from '../../../chain/protocol/codec.ts';
 import { Uint8, Uint32, Uint53 } from '../../../chain/protocol/ssz-basic.ts';
 import { Bytes32, Transaction } from '../../../chain/protocol/types.ts';
 import type { Store, StoreOp } from '../../../platform/storage/interface.ts';
@@ -105,11 +105,6 @@ function buildExtraKey(genesisRoot: Uint8Array, { prefix }: Extra, number: numbe
   return buildKey(concatBytes(genesisRoot, Uint8Array.of(prefix)), number);
 }
 
-/** Once final, only an order needs it: it tells the owner's from the agent's, and a sealed one may still miss its reveal. */
-function needsClientFlag({ hasClient, status, transaction }: OutboxEntry): boolean {
-  return hasClient && (status !== 'final' || ['order', 'sealedOrder'].includes(kindOf(transaction.body)));
-}
-
 function encodeEntry(entry: OutboxEntry): Uint8Array {
   const { transaction, acceptedMs, acceptedHeight, block, refusal } = entry;
   return encode(StoredEntry, {
@@ -119,7 +114,7 @@ function encodeEntry(entry: OutboxEntry): Uint8Array {
     // A decree's window may open before 1970 on a simulated calendar.
     opensAtMs: Math.max(0, entry.opensAtMs),
     status: OUTBOX_STATUSES.indexOf(entry.status),
-    flags: (entry.isSettled ? SETTLED : 0) | (needsClientFlag(entry) ? HAS_CLIENT : 0),
+    flags: (entry.isSettled ? SETTLED : 0) | (entry.hasClient ? HAS_CLIENT : 0),
     blockHeight: block?.height ?? 0,
     blockId: fromHex(block?.idHex ?? '')!,
     refusalCode: encoder.encode(refusal?.code ?? '').subarray(0, MAX_CODE_BYTES),
