@@ -13,6 +13,9 @@ const makePoint = (step, priceMicroEurPerKwh) => ({
 });
 const rates = (importLevyMicroEurPerKwh) => ({ importLevyMicroEurPerKwh });
 
+const RULE =
+  'The import levy is paid on metered import that is not shared, even if it was bought from a neighbour, and on all of an estimate or a late reading.';
+
 const points = [makePoint(3, 196_900), makePoint(4, 214_300), makePoint(5, 200_000)];
 const ANSWERS = {
   price_getCurrent: { member: null, now: points[0], settled: makePoint(1, 90_000) },
@@ -30,11 +33,12 @@ it('names the levy of the current and the last settled step', async () => {
   const { lines } = await ask('price now', ANSWERS);
 
   expect(lines[0]).toBe(
-    'price 0.1969 CHF/kWh for the community, plus a levy of 0.0700 on energy from the grid',
+    'price 0.1969 CHF/kWh for the community, plus a levy of 0.0700 on import that is not shared',
   );
-  expect(lines.at(-1)).toBe(
-    'last settled step 1: 0.0900 CHF/kWh, plus a levy of 0.0200 on energy from the grid',
+  expect(lines.at(-2)).toBe(
+    'last settled step 1: 0.0900 CHF/kWh, plus a levy of 0.0200 on import that is not shared',
   );
+  expect(lines.at(-1)).toBe(RULE);
   expect(JSON.parse((await ask('price now --json', ANSWERS)).out)).toMatchObject({
     now: points[0],
     importLevyMicroEurPerKwh: 70_000,
@@ -49,6 +53,7 @@ it('ranks steps, and finds the highest price, with their levies', async () => {
     '5 1970-01-01 02:15:00+01:00 0.2000 0.0000 89.2 %',
     '4 1970-01-01 02:00:00+01:00 0.2143 0.0000 89.2 %',
   ]);
+  expect(lines.at(-1)).toBe(RULE);
   expect(JSON.parse((await ask('price cheapest --json', ANSWERS)).out)).toMatchObject({
     cheapest: [points[0], points[2]],
     importLevies: [{ step: 3, levyMicroEurPerKwh: 70_000 }],
@@ -65,9 +70,15 @@ it('lists the levy beside each settled price', async () => {
   const items = [1, 0].map((step) => ({ ...makePoint(step, 90_000), ...inputs }));
 
   const { lines } = await ask('price history', { ...ANSWERS, price_getHistory: { items, nextToStep: null } });
+  expect(lines.pop()).toBe(RULE);
   expect(lines.map((line) => /PLUS LEVY|0\.0900 \S+/.exec(line)[0])).toEqual([
     'PLUS LEVY',
     '0.0900 0.0200',
     '0.0900 0.0000',
   ]);
+});
+
+it.each(['now', 'cheapest'])('explains no levy in "price %s" where there is none', async (command) => {
+  const none = { regulator_listIncentives: { items: [] }, community_getOverview: { day: [] } };
+  expect((await ask(`price ${command}`, { ...ANSWERS, ...none })).out).not.toMatch(/levy/i);
 });

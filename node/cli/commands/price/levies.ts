@@ -1,5 +1,7 @@
-/** The regulator's levy on energy from the grid, which the chain's prices leave out. */
+/** The regulator's import levy, which the chain's prices leave out. */
+
 import type { RpcClient } from '../../../daemon/rpc/client.ts';
+import { LEVY_BASES, LEVY_RULES } from '../../../daemon/rpc/levy-text.ts';
 import { priceText } from '../../../outputs/reports/format.ts';
 
 /** Micro-units per kWh, by step. A step without a levy is absent. */
@@ -22,4 +24,7 @@ export async function readSettledLevies(client: RpcClient, toStep: number, steps
 
 /** Follows a price in a sentence; empty without a levy. */
 export const describeLevy = (levy: number | undefined): string =>
-  levy === undefined ? '' : `, plus a levy of ${priceText(levy)} on energy from the grid`;
+  levy === undefined ? '' : `, plus a levy of ${priceText(levy)} on ${LEVY_BASES.import}`;
+
+/** The note below prices that have a levy. */
+export const explainLevy = (hasLevy: boolean): string[] => (hasLevy ? [LEVY_RULES.import] : []);

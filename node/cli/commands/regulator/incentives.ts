@@ -1,6 +1,7 @@
 /** `wattmesh regulator announce|incentives`. */
 
 import type { Argv } from 'yargs';
+import { explainLevies } from '../../../daemon/rpc/levy-text.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { tableLines } from '../../../outputs/reports/terminal/table.ts';
 import { formatLocalTime } from '../../../platform/time/local-time.ts';
@@ -143,7 +144,8 @@ function incentiveLines({ items, announceable, timeZone, currency }: Listed): st
     isFixed ? 'fixed' : '',
   ]);
   const header = ['>STEP', 'START', '>IMPORT LEVY', '>EXPORT LEVY', '>SHARED REWARD', ''];
-  return [...tableLines(header, rows), `Rates in ${currency}/kWh, times in ${timeZone}.`, next];
+  const rules = explainLevies(items.map(({ expected }) => expected));
+  return [...tableLines(header, rows), `Rates in ${currency}/kWh, times in ${timeZone}.`, ...rules, next];
 }
 
 function incentivesCommand(y: Argv): Argv {

@@ -52,6 +52,13 @@ describe('the live text view', () => {
     expect(text).toContain('price now 0.3000, next 0.4000 EUR/kWh');
     expect(text).toContain('Energy of step 2 ');
     expect(topLines(data(), plain).join('\n')).toContain('price not predicted yet');
+
+    const levied = topLines(
+      data({ price: forecast[0], forecast, levies: new Map([[forecast[1].step, 70_000]]) }),
+      plain,
+    );
+    expect(levied.join('\n')).toContain('0.0700 levy EUR/kWh\nthe levy is on import that is not shared');
+    expect(text).not.toContain('levy');
   });
 
   it('shows a finished run with the saving of its summary, its last step and that price', () => {

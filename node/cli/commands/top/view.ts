@@ -4,10 +4,11 @@ import type pc from 'picocolors';
 import { formatParty, formatTradeKind } from '../../../chain/protocol/display-terms.ts';
 import { displayName, findHome, type HomeNames } from '../../../chain/protocol/home-names.ts';
 import { currencyOf } from '../../../chain/protocol/locale.ts';
+import { LEVY_BASES } from '../../../daemon/rpc/levy-text.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { kwhText, moneyText, priceText, smallAmountText } from '../../../outputs/reports/format.ts';
 import { wrapText } from '../../../outputs/reports/terminal/paragraph.ts';
-import { shareText } from '../../../platform/util/text.ts';
+import { countText, shareText } from '../../../platform/util/text.ts';
 import { describeFinality, describePhase } from '../chain/finality.ts';
 import type { Levies } from '../price/levies.ts';
 
@@ -65,7 +66,7 @@ function stepLines(steps: TopData['steps'], delivering: number, colors: Colors, 
       const mark = step.step === delivering ? '>' : ' ';
       const prices = step.zonePrices.map(({ priceMicroEurPerKwh }) => priceMicroEurPerKwh);
       const price = prices.length === 0 ? '-' : `${priceText(Math.min(...prices))} ${currency}/kWh`;
-      const counts = `${step.orders} orders, ${step.trades} trades`;
+      const counts = `${countText(step.orders, 'order')}, ${countText(step.trades, 'trade')}`;
       return `${mark} ${String(step.step).padStart(5)}  ${step.phase.padEnd(10)}  ${counts.padEnd(26)} ${price}`;
     }),
   ];
@@ -103,16 +104,20 @@ function tradeLines({ chain, trades, homes = [] }: TopData, colors: Colors, curr
   return [colors.bold('Newest trades'), ...(rows.length === 0 ? [none] : rows)];
 }
 
-/** The chain's predicted price per kWh for the step in delivery and the next. */
-function priceWords({ chain, price, forecast, levies }: TopData, currency: string): string {
-  if (price === null) return 'price not predicted yet';
+/** The chain's predicted price per kWh for the step in delivery and the next, and below it what their levy falls on. */
+function describePrices({ chain, price, forecast, levies }: TopData, currency: string): string[] {
+  if (price === null) return ['price not predicted yet'];
 
   const next = chain.ended ? undefined : forecast.find(({ step }) => step === price.step + 1);
   const describe = ({ step, priceMicroEurPerKwh }: typeof price): string => {
     const levy = levies?.get(step);
     return `${priceText(priceMicroEurPerKwh)}${levy === undefined ? '' : ` + ${priceText(levy)} levy`}`;
   };
-  return `price now ${describe(price)}${next === undefined ? '' : `, next ${describe(next)}`} ${currency}/kWh`;
+  const hasLevy = [price, next].some((point) => point !== undefined && levies?.has(point.step));
+  return [
+    `price now ${describe(price)}${next === undefined ? '' : `, next ${describe(next)}`} ${currency}/kWh`,
+    ...(hasLevy ? [`the levy is on ${LEVY_BASES.import}, even if it was bought from a neighbour`] : []),
+  ];
 }
 
 /** One saving, with its baseline: that of a finished run's summary, or else the metered one. */
@@ -152,12 +157,14 @@ function headLines(data: TopData, colors: Colors, currency: string): string[] {
   const shared = kpis.outcome.members ? `shared ${kwhText(kpis.outcome.sharedWh)} kWh  ` : '';
   const sound = kpis.residualWh === 0 && kpis.balances.residualNanoEur === '0';
   const residual = `${kpis.residualWh} Wh, ${kpis.balances.residualNanoEur} nano${currency}`;
+  const [prices, ...priceNotes] = describePrices(data, currency);
 
   return [
     `${colors.bold(chain.chainName)}  step ${describePhase(chain)}  height ${chain.height}  ${chain.ended ? 'ended' : `peers ${peers}`}`,
     ...describeHealth(data, colors),
     ...describeSaving(data, currency),
-    `local share ${share}  ${priceWords(data, currency)}`,
+    `local share ${share}  ${prices}`,
+    ...priceNotes.map((note) => colors.dim(note)),
     `${shared}fund ${moneyText(kpis.balances.fundNanoEur)} ${currency}  residual ${sound ? residual : colors.red(residual)}`,
   ];
 }
