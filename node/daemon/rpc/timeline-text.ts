@@ -1,6 +1,8 @@
 /** A transaction's timeline in words, for the command line and the dashboard. Each brings its own units. */
+
 import { countText } from '../../platform/util/text.ts';
 import type { Result } from './schema/methods.ts';
+import { isLateReading } from './statement-text.ts';
 
 type Timeline = Result<'tx_getTimeline'>;
 type Transaction = NonNullable<Timeline['transaction']>;
@@ -206,6 +208,9 @@ function describeDelivery(
   const source = reading.substituted ? 'no reading arrived; the estimate is' : 'the meter read';
   const lines = [`${source} ${energy(reading.importWh)} imported and ${energy(reading.exportWh)} exported`];
 
+  if (isLateReading(reading))
+    lines.push("it came after a gap, so all its import pays that gap's highest price");
+
   // A fill binds the member whatever its meter shows, which surprises people who place an order by hand.
   const netWh = reading.importWh - reading.exportWh;
   const [agreedWh, meteredWh] = side === 'sell' ? [reading.soldWh, -netWh] : [reading.boughtWh, netWh];
@@ -233,9 +238,10 @@ function describeBill({ clearing, settlement }: Trade, formats: TimelineFormats)
     return `${what}: ${formats.money(amountNanoEur)}${fees}${finality}`;
   });
 
+  const blocks = `booked in clearing block ${clearing.block.height}; the meter reading follows in settlement block ${settlement.block.height}`;
   const total = `the home's whole bill for this step, not only this order: ${formats.money(settlement.stepNanoEur)}`;
   return recorded('billed', 'done', settlement.block, [
-    ...(lines.length > 0 ? lines : ['nothing billed for this order']),
+    ...(lines.length > 0 ? [...lines, blocks] : ['nothing billed for this order']),
     total,
   ]);
 }

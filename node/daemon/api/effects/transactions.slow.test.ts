@@ -157,6 +157,7 @@ describe('a timeline', () => {
 
   it.each([
     ['contract', /mined done: in block 1, by p-0000.*final done.*filled done: 1000 Wh to p-0001 at 15 ct/],
+    ['filledBid', /billed done: .*booked in clearing block 21; .* settlement block 33;/],
     ['filledAsk', /delivered done: the meter read 0 Wh imported and 1500 Wh exported \|/],
     ['partlyFilledBid', /500 Wh from p-0000.*300 Wh not filled.*500 Wh: -12.5 ct;.*: -21.5 ct$/],
     [
@@ -170,6 +171,7 @@ describe('a timeline', () => {
   });
 
   it.each([
+    ['filledBid', { sharing: { metering: 'catch-up' } }, /after a gap.*highest price/],
     ['filledAsk', { exportWh: 1499 }, /sold 1500 Wh.*shortfall/],
     ['filledBid', { importWh: 1499, substituted: true }, /estimate is 1499 Wh.*bought 1500 Wh.*surplus/],
   ])('of %s explains a reading with %j', async (name, change, pattern) => {

@@ -1,6 +1,7 @@
 /** Renders a statement as one self-contained HTML page without scripts, for screen and print. */
 
 import { currencyOf, DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
+import { listStatementNotes } from '../../../daemon/rpc/statement-text.ts';
 import { escapeMarkup } from '../../../platform/util/text.ts';
 import { kwhText, moneyText } from '../format.ts';
 import { type Cell, fieldList, number, pageStart, row, table, writeTableCss } from './markup.ts';
@@ -125,6 +126,7 @@ export function statementHtml(statement: Statement): string {
       : `<h2>Grid tariff</h2>${fieldList(
           partsOf(totals.tariff).map(([name, amount]) => [name, `${moneyText(amount)} ${currency}`]),
         )}`;
+  const notes = listStatementNotes(statement).map((note) => `<p>${escapeMarkup(note)}</p>`);
   return `${pageStart(title, STYLE)}
 <h1>${title}</h1>${statement.simulated ? `\n<p><strong>${SIMULATED_TEXT}</strong></p>` : ''}
 ${fieldList(outcomeFields(statement.outcome, currency))}
@@ -132,6 +134,7 @@ ${fieldList(outcomeFields(statement.outcome, currency))}
 ${fieldList(balanceFields(statement))}
 <h2>Lines</h2>
 ${table(lineTitles(currency, statement.timeZone), lineRows(statement))}
+${notes.join('\n')}
 ${tariff}
 <h2>Readings</h2>
 ${readingTable(statement, currency)}

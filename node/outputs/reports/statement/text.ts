@@ -2,9 +2,10 @@
 
 import { TARIFF_PARTS } from '../../../chain/accounting/statement-tariff.ts';
 import { currencyOf, DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
+import { listStatementNotes } from '../../../daemon/rpc/statement-text.ts';
 import { csvText } from '../../../platform/files/csv-output.ts';
 import { kwhText, moneyText } from '../format.ts';
-import { measureText, terminalWidth } from '../terminal/paragraph.ts';
+import { measureText, terminalWidth, wrapText } from '../terminal/paragraph.ts';
 import { fieldLines, tableLines } from '../terminal/table.ts';
 import { outcomeFields } from './outcome.ts';
 import {
@@ -76,6 +77,7 @@ export function statementLines(statement: Statement, width = terminalWidth()): s
     ...(outcome.length === 0 ? [] : ['', ...fieldLines(outcome, width)]),
     '',
     ...entryLines(statement, width),
+    ...listStatementNotes(statement).flatMap((note) => ['', ...wrapText(note, width)]),
     '',
     ...fieldLines(balanceFields(statement), width),
     ...(totals.tariff === null ? [] : ['', `grid tariff: ${partsText(totals.tariff)}`]),
