@@ -40,7 +40,9 @@ it('bills an order, stops finality, forks and heals, in sight of the printed das
   const dashboard = callOf({ url });
   expect((await dashboard('chain_getInfo')).step).toBeLessThan(0);
 
-  const [, id] = /in step 1: pending\ntransaction (\w{8})/.exec(await type('market order'));
+  const [, id] = /in step 1: pending\ntransaction (\w{8})\w+\nStep 1 is not open yet/.exec(
+    await type('market order'),
+  );
   await type('testnet advance');
   const purchases = [...(await type('chain tx', id)).matchAll(/bought in the auction, ([\d.]+) kWh/g)];
   expect(purchases.reduce((sum, [, kwh]) => sum + Number(kwh), 0)).toBeGreaterThanOrEqual(0.3);

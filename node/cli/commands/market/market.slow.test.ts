@@ -63,6 +63,14 @@ describe('market order', () => {
     expect(lines[2]).toMatch(new RegExp(`chain tx aa --rpc .?${NODE_URL}`));
   });
 
+  it('says that an order for a step that is not open yet waits', async () => {
+    const { lines } = await ask('market order sell --kwh 1.5 --min 0.1', {
+      market_submitOrder: { step: 9, isEarly: true },
+    });
+
+    expect(lines[2]).toBe('Step 9 is not open yet, so the order waits until it opens.');
+  });
+
   it.each([
     ['--wait', { until: 'mined' }],
     ['--wait final --wait-seconds 90', { until: 'final', timeoutMs: 90_000 }],

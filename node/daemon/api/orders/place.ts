@@ -15,6 +15,7 @@ import type { OrderPayload, TransactionBody } from '../../../chain/protocol/type
 import { adviseWait } from '../../../platform/time/waiting.ts';
 import type { ErrorCode } from '../../../platform/util/error-codes/registry.ts';
 import type { WattmeshError } from '../../../platform/util/errors.ts';
+import { countText } from '../../../platform/util/text.ts';
 import { genesisOf, type NodeAccess, tipState } from '../../access/node-access.ts';
 import { applySigned } from '../../roles/member/owner-writes.ts';
 import { precheckReveal } from '../../roles/member/sealed-orders.ts';
@@ -24,6 +25,7 @@ import type { Params, Result } from '../../rpc/schema/methods.ts';
 import { applyWaiting } from '../../store/chain/waiting.ts';
 import { findNewestWholesale } from '../evcc.ts';
 import { policyAt } from '../policy-json.ts';
+import { determinePhase } from '../steps.ts';
 import { requireMember, signBody, type Write } from '../writes/signing.ts';
 import { checkSync, listOpenSteps, readOwnClockMs } from '../writes/windows.ts';
 import { mayGetCredit } from './pending-credit.ts';
@@ -104,7 +106,10 @@ function tryStep(
 
   if (sequence === null) {
     const { orderQuota } = genesisOf(access).params;
-    return violation('TX_OVER_QUOTA', `the quota of ${orderQuota} orders for step ${step} is exhausted`);
+    return violation(
+      'TX_OVER_QUOTA',
+      `the quota of ${countText(orderQuota, 'order')} for step ${step} is exhausted; cancelled and automatic orders count too`,
+    );
   }
 
   const check = (start?: BlockContext): Violation | null => {
@@ -211,6 +216,7 @@ export function prepareOrder(
     account: accountName(account),
     sequence,
     tariff: estimateTariff(access, step),
+    ...(determinePhase(access, step) === 'waiting' && { isEarly: true }),
     ...(warnings.length > 0 && { warnings }),
   };
   return { transactions: [transaction], answer, explain };

@@ -217,6 +217,7 @@ export const marketMethods = {
         account: accountName(),
         sequence: uint(0xffff),
         tariff: stepTariff().optional(),
+        isEarly: z.boolean().optional().describe('the step is not open yet, and the order waits until it is'),
         warnings: z.array(z.string()).optional().describe('why it may not trade, or may lose; absent: none'),
       }),
     example: () => ({
