@@ -14,8 +14,12 @@ import type { TopicData } from '../rpc/schema/rpc.ts';
 import type { Queries } from './queries.ts';
 
 /** A reading in its RPC and subscription form. */
-export function describeMeterReading({ storedIndex: _, ...reading }: StoredReading): TopicData<'meter'> {
-  return reading;
+export function describeMeterReading({
+  storedIndex: _,
+  lacksPower,
+  ...reading
+}: StoredReading): TopicData<'meter'> {
+  return lacksPower ? { ...reading, powerW: null } : reading;
 }
 
 /** The 99th percentile, rounded up; null for an empty list. */

@@ -52,7 +52,7 @@ function put(
   reading: Reading,
   arrival: Arrival,
 ): Promise<MessageOutcome> {
-  const { meterId, sequence, atMs, importWh, exportWh, powerW, pvW } = reading;
+  const { meterId, sequence, atMs, importWh, exportWh, powerW, lacksPower, pvW } = reading;
   const { receivedMs, attested, as } = arrival;
   // Listed, because adding fields to a spread takes about three times as long.
   const stored: StoredReading = {
@@ -62,6 +62,7 @@ function put(
     importWh,
     exportWh,
     powerW,
+    lacksPower,
     pvW,
     receivedMs,
     attested,

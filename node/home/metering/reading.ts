@@ -21,6 +21,8 @@ export interface Reading {
   readonly exportWh: number;
   /** Power in W: positive when drawn from the grid, negative when fed into it. */
   readonly powerW: number;
+  /** The meter sent no power. `powerW` is then no measurement, and only fills its place in the signed bytes. */
+  readonly lacksPower?: true | undefined;
   /** PV generation, W; null: the meter does not measure it. */
   readonly pvW: number | null;
 }

@@ -63,6 +63,7 @@ const VERSION = 1;
 const VALUE_BYTES = 55;
 const ATTESTED = 1;
 const HAS_PV = 2;
+const LACKS_POWER = 4;
 const TWO_32 = 2 ** 32;
 
 const encoder = new TextEncoder();
@@ -128,7 +129,10 @@ export function encodeReading(key: Uint8Array, reading: StoredReading): Uint8Arr
   const view = new DataView(bytes.buffer);
 
   bytes[0] = VERSION;
-  bytes[1] = (reading.attested ? ATTESTED : 0) | (reading.pvW === null ? 0 : HAS_PV);
+  bytes[1] =
+    (reading.attested ? ATTESTED : 0) |
+    (reading.pvW === null ? 0 : HAS_PV) |
+    (reading.lacksPower ? LACKS_POWER : 0);
 
   writeUint53(view, 3, reading.atMs);
   writeUint53(view, 11, reading.receivedMs);
@@ -159,6 +163,7 @@ export function decodeReading(meterId: string, key: Uint8Array, bytes: Uint8Arra
     exportWh: readUint53(view, 27),
     storedIndex: readUint53(view, 35),
     powerW: view.getInt32(43),
+    lacksPower: (flags & LACKS_POWER) === 0 ? undefined : true,
     pvW: (flags & HAS_PV) === 0 ? null : view.getInt32(47),
     attested: (flags & ATTESTED) !== 0,
   };

@@ -73,7 +73,8 @@ export function energy(energyWh: number): string {
   return `${grouped(energyWh / WH_PER_KWH, 2)} kWh`;
 }
 
-export function power(powerW: number): string {
+export function power(powerW: number | null): string {
+  if (powerW === null) return '–';
   if (Math.abs(powerW) < WH_PER_KWH) return `${grouped(powerW, 0)} W`;
   return `${grouped(powerW / WH_PER_KWH, 2)} kW`;
 }

@@ -41,7 +41,7 @@ function listLines(list: Listed, timeZone: string): string[] {
     latest === null ? '-' : timeText(latest.atMs, timeZone),
     latest === null ? '-' : String(latest.importWh),
     latest === null ? '-' : String(latest.exportWh),
-    latest === null ? '-' : String(latest.powerW),
+    String(latest?.powerW ?? '-'),
     lastStep === null ? '-' : String(lastStep.step),
     lastStep === null ? '-' : lastStep.attested ? 'yes' : 'no',
   ]);
@@ -121,7 +121,7 @@ function watchCommand(y: Argv): Argv {
           printVerbatim(
             args.json
               ? JSON.stringify(data)
-              : `${timeText(atMs, timeZone)}  ${meterId}  ${powerW} W  ${importWh} Wh in  ${exportWh} Wh out`,
+              : `${timeText(atMs, timeZone)}  ${meterId}  ${powerW ?? '-'} W  ${importWh} Wh in  ${exportWh} Wh out`,
           );
         });
         const interrupted = new Promise((resolve) => signal.addEventListener('abort', resolve));

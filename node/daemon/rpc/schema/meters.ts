@@ -20,7 +20,7 @@ export function meterReading() {
     receivedMs: ms().describe('arrival time, in the community calendar'),
     importWh: uint().describe('cumulative grid import'),
     exportWh: uint().describe('cumulative grid export'),
-    powerW: signedW().describe('positive: import'),
+    powerW: signedW().nullable().describe('positive: import; null: the meter sent none'),
     pvW: signedW().nullable().describe('null: the meter does not measure it'),
     attested: z.boolean().describe("signed by the meter's own key"),
   });
