@@ -127,7 +127,7 @@ it("has the ledger's balances and bills, which differ from the costs by the mine
   expect(read('report.html')).toContain(`Member balances total ${(-billsNanoEur / 1e9).toFixed(4)} EUR`);
 });
 
-it('splits the saving of each home that is worse off as the CSV files do', () => {
+it('splits the saving of each home as the CSV files do', () => {
   const sumOwn = (id: string, column: string) =>
     String(
       readCsv('prosumer_stats.csv').reduce(
@@ -137,7 +137,8 @@ it('splits the saving of each home that is worse off as the CSV files do', () =>
     );
 
   expect(summary.worseOff).toHaveLength(figures.membersWorseOffWithStores!);
-  for (const { member, leviesNanoEur, rewardsNanoEur, refundsNanoEur } of summary.worseOff!) {
+  expect(summary.homeSavings).toHaveLength(readCsv('savings.csv').length);
+  for (const { member, leviesNanoEur, rewardsNanoEur, refundsNanoEur } of summary.homeSavings!) {
     expect([leviesNanoEur, rewardsNanoEur, refundsNanoEur]).toEqual(
       ['penalty', 'bonus', 'refund'].map((name) => sumOwn(member, `${name}_nano_eur`)),
     );

@@ -45,6 +45,14 @@ it("gives the summary's saving, which counts the energy in stores", async () => 
   });
 });
 
+it("passes on the parts of every home's saving", async () => {
+  const amounts = { sharingNanoEur: '5', leviesNanoEur: '3', rewardsNanoEur: '1', refundsNanoEur: '4' };
+  const homeSavings = [{ member: 'p-0000', savingNanoEur: '7', ...amounts }];
+  const { run } = await createRun({ ...SUMMARY, worseOff: [], homeSavings }).read();
+
+  expect(run).toMatchObject({ worseOff: [], homeSavings });
+});
+
 it.each([undefined, null, { ...BILLS, basis: 'metered' }])(
   'has no saving for the outcome %j',
   async (outcome) => {

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { nanoEur, uint32 } from '../../node/daemon/rpc/schema/common.ts';
-import { type Ending, homeLoss } from '../../node/daemon/rpc/schema/ending.ts';
+import { type Ending, homeSaving } from '../../node/daemon/rpc/schema/ending.ts';
 import { createJournalReader } from '../../node/daemon/testnet-support/journal.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
 import { readJsonFile } from '../../node/inputs/config/json-file.ts';
@@ -24,7 +24,8 @@ const Summary = z.object({
   blocksStale: uint32(),
   nodes: z.array(z.object({ height: uint32() })),
   outcome: Saving.extend({ basis: z.string(), withUnusedEnergy: Saving.optional() }).nullish(),
-  worseOff: z.array(homeLoss()).optional(),
+  worseOff: z.array(homeSaving()).optional(),
+  homeSavings: z.array(homeSaving()).optional(),
 });
 type Summary = z.infer<typeof Summary>;
 
@@ -49,8 +50,15 @@ function readSummary(dir: string, onNote: (text: string) => void): Summary | nul
   }
 }
 
-function describeRun({ steps, blocksMined, blocksStale, outcome, worseOff }: Summary): Ending['run'] {
-  const run = { steps, blocksMined, blocksStale, ...(worseOff && { worseOff }) };
+function describeRun(summary: Summary): Ending['run'] {
+  const { steps, blocksMined, blocksStale, outcome, worseOff, homeSavings } = summary;
+  const run = {
+    steps,
+    blocksMined,
+    blocksStale,
+    ...(worseOff && { worseOff }),
+    ...(homeSavings && { homeSavings }),
+  };
   if (outcome?.basis !== 'own-home') return { ...run, saving: null };
 
   const counted = outcome.withUnusedEnergy ?? outcome;

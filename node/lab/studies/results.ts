@@ -14,7 +14,7 @@ import { hasColdStart } from '../../home/analytics/kpi/placebo.ts';
 import { addPayments, type MemberPayments, sumUnpaidRewards } from '../../home/analytics/kpi/regulation.ts';
 import type { SettledStep } from '../../home/analytics/kpi/settled-step.ts';
 import type { LoadedCommunity } from '../../inputs/community/file/plan.ts';
-import { listLosses } from '../../outputs/reports/losses.ts';
+import { splitSavings } from '../../outputs/reports/home-savings.ts';
 import {
   outcomeOf,
   type RunOutcome,
@@ -162,7 +162,7 @@ export async function createResultTally(options: ResultOptions) {
         }),
         figures,
         outcome,
-        ...(outcome && { worseOff: listLosses(outcome, savings.members, memberPayments) }),
+        ...(outcome && splitSavings(outcome, savings.members, memberPayments)),
         regulator: regulatorReportOf({
           ...regulation,
           genesis,

@@ -12,7 +12,7 @@ function saving() {
   });
 }
 
-export function homeLoss() {
+export function homeSaving() {
   return z.strictObject({
     member: accountName(),
     savingNanoEur: nanoEur().describe('sharing - levies + rewards + refunds'),
@@ -32,9 +32,13 @@ export function ending() {
         blocksStale: uint32(),
         saving: saving().nullable().describe('null: the run has only the saving on metered flows'),
         worseOff: z
-          .array(homeLoss())
+          .array(homeSaving())
           .optional()
           .describe('the homes that are worse off; absent: not recorded'),
+        homeSavings: z
+          .array(homeSaving())
+          .optional()
+          .describe('every home, the lowest saving first; absent: not recorded'),
       })
       .nullable()
       .describe('from summary.json; null: there is none, or the testnet went on after it'),

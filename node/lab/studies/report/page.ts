@@ -20,7 +20,6 @@ import {
   drawPrices,
   drawTiers,
 } from '../../../outputs/reports/html/run-charts.ts';
-import { tabulateLosses } from '../../../outputs/reports/losses.ts';
 import { outcomeSentences } from '../../../outputs/reports/outcome.ts';
 import { formatPairedRow } from '../../../outputs/reports/paired.ts';
 import { describeShortfalls, listShortfalls, tabulatePeaks } from '../../../outputs/reports/peaks.ts';
@@ -49,9 +48,10 @@ import type { ShownSavings } from '../savings/shown.ts';
 import { savingsSentences, savingsTable, savingsTitle } from '../savings/text.ts';
 import { chartHtml, foldHtml, notesHtml, type Show, tableHtml } from './elements.ts';
 import { list, paragraphs, reportDocument } from './first-page/html.ts';
+import { homeSavingsHtml } from './home-savings.ts';
 import type { ReportInput } from './input.ts';
 import { keyFiguresHtml } from './key-figures.ts';
-import { createNamer, type NameOf, withNames } from './names.ts';
+import { createNamer, withNames } from './names.ts';
 import { negotiationHtml } from './negotiation.ts';
 import { regulatorHtml, sanctionsHtml } from './regulator.ts';
 import { verdictHtml } from './verdict.ts';
@@ -288,23 +288,6 @@ function countStoresInCharts({ summary, figures }: RunInput): ChartData {
   return { ...figures, members, countsStores: true };
 }
 
-/** The table stands near the top, and a large community can have hundreds. */
-const MAX_LISTED_LOSSES = 20;
-
-function lossesHtml({ summary: { worseOff } }: RunInput, data: ChartData, nameOf: NameOf): string {
-  if (!worseOff?.length) return '';
-
-  const note =
-    'The gain from sharing is the saving without the payments to and from the community fund. It is negative where a home lost money on its trades, or on the use of its battery.';
-  const more =
-    worseOff.length > MAX_LISTED_LOSSES
-      ? [`These are the ${MAX_LISTED_LOSSES} largest losses; summary.json has all.`]
-      : [];
-  return `<section class="whole"><h2>Homes that are worse off</h2>
-${tableHtml(tabulateLosses(worseOff.slice(0, MAX_LISTED_LOSSES), currencyOf(data), nameOf))}
-${paragraphs([...more, note])}</section>`;
-}
-
 function controllerHtml({ summary: { controller } }: RunInput): string {
   if (!controller?.effect) return '';
   return `<h2>Controller: ${escapeMarkup(controller.name)}</h2>\n${tableHtml(tabulateController(controller.effect))}`;
@@ -337,7 +320,7 @@ function composeRun(input: RunInput, show: Show, language: Language | undefined)
     input.kind === 'run' ? verdictHtml(input.summary) : '',
     keyFiguresHtml(input.summary, data, firstPage ? 'en' : (language ?? 'en')),
     leadHtml(input),
-    lossesHtml(input, data, nameOf),
+    homeSavingsHtml(input.summary, currencyOf(data), nameOf),
     controllerHtml(input),
     show(drawTiers(data)),
     regulatorHtml(regulator && { ...regulator, ...payers }, data, show),

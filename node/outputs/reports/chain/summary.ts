@@ -14,8 +14,8 @@ import type { ControllerReport } from '../controller.ts';
 import type { FeederReport } from '../feeder.ts';
 import { figureLines } from '../figures.ts';
 import { kwhText, moneyText, priceText } from '../format.ts';
+import type { HomeSaving } from '../home-savings.ts';
 import { type ChartForecast, listForecasts } from '../html/data.ts';
-import type { HomeLoss } from '../losses.ts';
 import { outcomeLines, type RunOutcome, type RunOverview } from '../outcome.ts';
 import { describeGridUse } from '../peaks.ts';
 import { type PolicyReport, policyCheck, policyLines } from '../policy.ts';
@@ -73,7 +73,9 @@ export interface CommonSummary {
   overview?: RunOverview;
   outcome: RunOutcome | null;
   /** The homes that `outcome` counts as worse off. Absent without an outcome. */
-  worseOff?: HomeLoss[];
+  worseOff?: HomeSaving[];
+  /** Every home, the lowest saving first. */
+  homeSavings?: HomeSaving[];
   regulator?: RegulatorReport;
   /** Absent without a complete chain. */
   gridUse?: GridUse;
@@ -175,7 +177,10 @@ function blocksPerAuthor(blocks: readonly BlockSeen[]): Record<string, number> {
 export interface SummaryInput {
   /** The fields that follow from the settled steps; absent without a complete chain. */
   results?:
-    | Pick<Summary, 'overview' | 'figures' | 'outcome' | 'worseOff' | 'regulator' | 'gridUse' | 'feeder'>
+    | Pick<
+        Summary,
+        'overview' | 'figures' | 'outcome' | 'worseOff' | 'homeSavings' | 'regulator' | 'gridUse' | 'feeder'
+      >
     | undefined;
   ledger?: RunLedger | undefined;
   customPolicy?: PolicyReport | undefined;

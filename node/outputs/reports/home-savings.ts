@@ -1,4 +1,4 @@
-/** The homes that a run left worse off, and the parts of each one's saving. */
+/** The parts of each home's saving in a run. */
 
 import { accountFromName } from '../../chain/protocol/accounts.ts';
 import type { MemberPayments } from '../../home/analytics/kpi/regulation.ts';
@@ -8,7 +8,7 @@ import { moneyText } from './format.ts';
 import type { MemberEnd, RunOutcome } from './outcome.ts';
 
 /** Decimal nanoEUR: saving = sharing - levies + rewards + refunds. */
-export interface HomeLoss {
+export interface HomeSaving {
   member: string;
   savingNanoEur: string;
   /** The saving without the fund's payments. */
@@ -20,15 +20,13 @@ export interface HomeLoss {
   refundsNanoEur: string;
 }
 
-/** The homes that the outcome counts as worse off, with the largest loss first. */
-export function listLosses(
+/** Splits every home's saving, the lowest first. `worseOff` has the homes that the outcome counts as such. */
+export function splitSavings(
   { withUnusedEnergy }: RunOutcome,
   members: readonly MemberEnd[],
   payments: ReadonlyMap<number, MemberPayments>,
-): HomeLoss[] {
-  const losers = members.filter((home) => isWorseOff(home.savingNanoEur, withUnusedEnergy && home));
-
-  const losses = losers.map(({ id, savingNanoEur: onBills }) => {
+): { homeSavings: HomeSaving[]; worseOff: HomeSaving[] } {
+  const homeSavings = members.map(({ id, savingNanoEur: onBills }) => {
     const savingNanoEur = withUnusedEnergy?.memberSavingsNanoEur?.[id] ?? onBills;
     const { levies = 0n, rewards = 0n, refunds = 0n } = payments.get(accountFromName(id)!) ?? {};
     return {
@@ -40,26 +38,30 @@ export function listLosses(
       refundsNanoEur: String(refunds),
     };
   });
-  return losses.sort((a, b) => Number(BigInt(a.savingNanoEur) - BigInt(b.savingNanoEur)));
+  homeSavings.sort((a, b) => Number(BigInt(a.savingNanoEur) - BigInt(b.savingNanoEur)));
+
+  const losers = members.filter((home) => isWorseOff(home.savingNanoEur, withUnusedEnergy && home));
+  const loserIds = new Set(losers.map(({ id }) => id));
+  return { homeSavings, worseOff: homeSavings.filter(({ member }) => loserIds.has(member)) };
 }
 
 /** Levies are negative here, so that each row adds up to its last cell. */
-export function tabulateLosses(
-  losses: readonly HomeLoss[],
+export function tabulateSavings(
+  homes: readonly HomeSaving[],
   currency: string,
   nameOf: (id: string) => string,
 ): Table {
   const titles = ['gain from sharing', 'levies and penalties', 'rewards and bonuses', 'refunds', 'saving'];
   return {
     columns: ['home', ...titles.map((title) => `${title} (${currency})`)],
-    rows: losses.map((loss) => [
-      nameOf(loss.member),
+    rows: homes.map((home) => [
+      nameOf(home.member),
       ...[
-        loss.sharingNanoEur,
-        String(-BigInt(loss.leviesNanoEur)),
-        loss.rewardsNanoEur,
-        loss.refundsNanoEur,
-        loss.savingNanoEur,
+        home.sharingNanoEur,
+        String(-BigInt(home.leviesNanoEur)),
+        home.rewardsNanoEur,
+        home.refundsNanoEur,
+        home.savingNanoEur,
       ].map((amount) => moneyText(amount)),
     ]),
   };
