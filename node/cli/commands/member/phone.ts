@@ -55,6 +55,7 @@ export function setUpPhone(dataDir: string, { port, off, json }: Options): void 
     ),
     `Password: ${password}`,
     'It is shown only now. Repeat this command for a new one, which logs every phone out.',
+    'After a restart of the node, log in again with the same password.',
     'The connection is not encrypted: others in your home network could read the page and the password.',
   ]);
 }

@@ -60,6 +60,16 @@ it('ends a session at logout, after 30 days, and when the password is replaced o
   expect([await status(fourth), (await logIn('')).statusCode]).toEqual([401, 503]);
 });
 
+it('tells a phone whose session it does not know that its login has ended', async () => {
+  const before = setUp();
+  const cookie = await before.cookieFor(before.password);
+  const { app } = setUp();
+  const read = async (headers) => (await app.inject({ url: '/home.json', headers })).json();
+
+  expect(await read({ cookie })).toEqual({ refused: 'login', hasEnded: true });
+  expect(await read({})).toEqual({ refused: 'login' });
+});
+
 it('locks an address for five minutes after five wrong passwords', async () => {
   const { clock, password, logIn } = setUp();
   for (let i = 0; i < 5; i++) expect((await logIn('wrong')).statusCode).toBe(401);

@@ -141,11 +141,13 @@ export function createHomeApp(options: HomeServerOptions): FastifyInstance {
       : refuse(reply, 404, 'Not found.'),
   );
 
-  app.get('/home.json', async (request, reply) =>
-    login.isValid(sessionOf(request))
-      ? { ...(await options.document()), isLoggedIn: true }
-      : setRefusalStatus(reply, 401).send({ refused: 'login' }),
-  );
+  app.get('/home.json', async (request, reply) => {
+    const session = sessionOf(request);
+    if (login.isValid(session)) return { ...(await options.document()), isLoggedIn: true };
+
+    // A logout deletes the cookie, so a phone that still has one lost its session to a restart or a new password.
+    return setRefusalStatus(reply, 401).send({ refused: 'login', ...(session !== '' && { hasEnded: true }) });
+  });
 
   return app;
 }
