@@ -1,9 +1,11 @@
 /** `wattmesh audit`. */
+
 import type { Argv } from 'yargs';
 import { priceText, timeText } from '../../../outputs/reports/format.ts';
 import { fieldLines, listLines } from '../../../outputs/reports/terminal/table.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
+import { countText } from '../../../platform/util/text.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { connectToNode, nodeLocale } from '../../connect.ts';
 import { noteCoveredSteps } from '../../covered-steps.ts';
@@ -138,7 +140,7 @@ function exportCommand(y: Argv): Argv {
       if (args.out === undefined) return;
       if (args.json) printJson({ ...result, file: args.out, bytes: bundle.length });
       printNote(
-        `${result.predictions} predictions after step ${result.issuedStep} written to ${args.out}; check it with: wattmesh audit verify ${shellWord(args.out)}`,
+        `${countText(result.predictions, 'prediction')} after step ${result.issuedStep} written to ${args.out}; check it with: wattmesh audit verify ${shellWord(args.out)}`,
       );
     },
   );

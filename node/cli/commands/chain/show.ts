@@ -72,7 +72,7 @@ function memberLines(member: Result<'prosumer_get'>, formats: TimelineFormats): 
     ['credit limit', formats.money(member.creditLimitNanoEur)],
     ['solar', `${member.pvWp} Wp`],
     ['battery', formats.energy(member.batteryWh)],
-    ['meter', `import ${formats.energy(member.importWh)}, export ${formats.energy(member.exportWh)}`],
+    ['since joining', `import ${formats.energy(member.importWh)}, export ${formats.energy(member.exportWh)}`],
   ]);
 
   return [

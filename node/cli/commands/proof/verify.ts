@@ -101,10 +101,10 @@ export function factText(fact: ProvenFact, currency: string): string {
       return `complete list of ${countText(fact.value.length, 'trade')} in block ${fact.height}`;
     case 'clearing': {
       const { step, orders, contracts, tradedWh } = fact.value;
-      return `clearing of step ${step}: ${countText(orders, 'order')}, ${countText(contracts, 'negotiated trade')}, ${kwhText(tradedWh)} kWh traded`;
+      return `clearing of step ${step}: ${countText(orders, 'order')}, ${countText(contracts, 'negotiated trade')}, ${kwhText(tradedWh)} kWh traded in all`;
     }
     case 'members':
-      return `all ${fact.value.length} members after block ${fact.height}`;
+      return `complete list of ${countText(fact.value.length, 'member')} after block ${fact.height}`;
     case 'step-book':
       return `book of step ${fact.value.step} after block ${fact.height}: ${countText(fact.value.orders.length, 'order')}`;
     case 'market':

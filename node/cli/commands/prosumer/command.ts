@@ -1,10 +1,12 @@
 /** `wattmesh prosumer`. */
+
 import type { Argv } from 'yargs';
 import type { RpcClient } from '../../../daemon/rpc/client.ts';
 import type { Result } from '../../../daemon/rpc/schema/methods.ts';
 import { stripColors } from '../../../outputs/reports/terminal/paragraph.ts';
 import { WattmeshError } from '../../../platform/util/errors.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
+import { countText } from '../../../platform/util/text.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
 import { declareGroup } from '../../command-tree.ts';
 import { connectToNode, listHomeNames } from '../../connect.ts';
@@ -86,7 +88,7 @@ function statementCommand(y: Argv): Argv {
         const { text, count, notes } = await statementProofs(client, statement);
         writeText(args.proofs, text, { isPrivate: true });
         printNote(
-          `${count} proofs written to ${args.proofs}; check: wattmesh proof verify ${shellWord(args.proofs)}`,
+          `${countText(count, 'proof')} written to ${args.proofs}; check: wattmesh proof verify ${shellWord(args.proofs)}`,
         );
         for (const note of notes) printNote(note);
       }

@@ -8,7 +8,7 @@ import { moneyText } from '../../../outputs/reports/format.ts';
 import { fieldLines, listLines } from '../../../outputs/reports/terminal/table.ts';
 import { calendarText } from '../../../platform/time/local-time.ts';
 import { declareGroup } from '../../command-tree.ts';
-import { connectToNode } from '../../connect.ts';
+import { connectToNode, nodeLocale } from '../../connect.ts';
 import { LIMIT_OPTION, requiredString, withNodeOptions } from '../../options.ts';
 import { printResult } from '../../output.ts';
 import { authorityCommands } from './authorities.ts';
@@ -68,7 +68,9 @@ function registrationsCommand(y: Argv): Argv {
         'Then: wattmesh regulator admit REGISTRATION',
       ),
     async (args) => {
-      const list = await (await connectToNode(args)).client.call('regulator_listRegistrations');
+      const { client } = await connectToNode(args);
+      const list = await client.call('regulator_listRegistrations');
+      const { currency } = await nodeLocale(client);
       printResult(args.json, list, () =>
         listLines(
           [
@@ -80,7 +82,7 @@ function registrationsCommand(y: Argv): Argv {
             'HEATING',
             '>RESIDENTS',
             '>UNTIL STEP',
-            '>CREDIT LIMIT',
+            `>CREDIT LIMIT ${currency}`,
           ],
           list.items.map((household) => [
             household.id,
