@@ -32,7 +32,7 @@ interface MarkdownParser {
 }
 
 /** These pages tell the past, so the search ranks them below the guides. */
-const HISTORY = /^docs\/(adr\/|CHANGELOG)/;
+const HISTORY = /^docs\/(adr\/|CHANGELOG|reference\/upgrade-steps)/;
 
 const DRAW_DIAGRAMS = `
 for (const code of document.querySelectorAll('code.mermaid')) {

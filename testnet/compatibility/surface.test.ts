@@ -8,10 +8,7 @@ import { listBreaks, readSurface } from './testing/surface.ts';
 const released = JSON.parse(readFileSync(SURFACE, 'utf8'));
 
 /** Each has a line in the changelog's upgrade steps. */
-const REMOVED = [
-  'commands lack wattmesh billing preview: --export-meters:array',
-  'commands lack wattmesh billing close: --export-meters:array',
-];
+const REMOVED = [];
 
 it('keeps every released name, and requires no new flag, parameter or setting', async () => {
   const current = await readSurface(fileURLToPath(new URL('../..', import.meta.url)));
