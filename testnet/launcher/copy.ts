@@ -22,6 +22,7 @@ import { reservePorts } from '../setup/ports.ts';
 import { inspectTestnet } from './inventory.ts';
 import { runningMeters } from './meters.ts';
 import { GIT_FILES, makeCopyPrivate } from './saved-folder.ts';
+import { scrapeTargetsPath } from './scrape-targets.ts';
 import { faultsPath, findTestnet, type Testnet } from './state.ts';
 
 /** Files that describe the original's processes. */
@@ -134,9 +135,9 @@ export async function copyTestnet(
     // A saved folder may be the root of a repository.
     if (top === '.git') return false;
     if (top === 'nodes' && file !== undefined && !isWanted(name!) && !ALWAYS_COPIED.test(file)) return false;
-    return (
-      !PROCESS_STATE.test(basename(path)) && path !== faultsPath(source) && path !== manifestPath(source)
-    );
+    // The scrape targets have the original's ports.
+    const omitted = [faultsPath(source), scrapeTargetsPath(source), manifestPath(source)];
+    return !PROCESS_STATE.test(basename(path)) && !omitted.includes(path);
   };
 
   const copy = { dir, manifest: await moveToFreePorts(original.manifest, portBase) };

@@ -1,11 +1,13 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { buildGenesis } from '../../node/inputs/community/genesis.ts';
 import { createManifest, portsOf } from '../../node/inputs/community/manifest.ts';
+import { scratchFile } from '../../node/platform/files/testing/scratch.ts';
 import { writeDataFolders } from '../setup/folders.ts';
 import { holdPorts, reservePorts } from '../setup/ports.ts';
+import { copyTestnet } from './copy.ts';
 import { addNode, newNodeName, removeNode, updateNode } from './members.ts';
 import { findTestnet } from './state.ts';
 
@@ -48,4 +50,23 @@ it('keeps the genesis when a miner joins and nodes are removed, and reuses no ke
   for (const name of ['n02', 'x01']) await removeNode(findTestnet(dir), name);
   expect(buildGenesis(findTestnet(dir).manifest)).toEqual(buildGenesis(manifest));
   expect(newNodeName(findTestnet(dir).manifest)).toBe('x02');
+});
+
+it("keeps Prometheus's targets in step with the nodes, and out of a copy", async () => {
+  const { dir, manifest } = await createFolder(21_000);
+  const readTargets = () => JSON.parse(readFileSync(join(dir, 'prometheus-targets.json'), 'utf8'));
+  const describeNode = (instance) => {
+    const { rpc } = JSON.parse(readFileSync(join(dir, 'nodes', instance, 'node.json'), 'utf8'));
+    return { targets: [`127.0.0.1:${rpc.port}`], labels: { instance } };
+  };
+
+  const { testnet } = await addNode({ dir, manifest });
+  expect(readTargets()).toEqual(['n01', 'n02', 'n03', 'x01'].map(describeNode));
+
+  await removeNode(testnet, 'n02');
+  expect(readTargets()).toEqual(['n01', 'n03', 'x01'].map(describeNode));
+
+  const copy = await copyTestnet(dir, scratchFile().dir);
+  const isCopied = (name) => existsSync(join(copy.dir, name));
+  expect(['nodes/x01/node.json', 'prometheus-targets.json'].map(isCopied)).toEqual([true, false]);
 });

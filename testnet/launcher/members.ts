@@ -19,6 +19,7 @@ import { drawNewHome, writeNewcomerFolder } from '../setup/newcomer.ts';
 import { reservePortsAfter } from '../setup/ports.ts';
 import { shutDownNode } from './control.ts';
 import { requireNode } from './locate.ts';
+import { writeScrapeTargets } from './scrape-targets.ts';
 import type { Testnet } from './state.ts';
 
 const STOP_GRACE_MS = 10_000;
@@ -98,6 +99,7 @@ export async function addNode(
 
   const next = { ...manifest, nodes: [...manifest.nodes, node] };
   writeManifest(dir, next);
+  writeScrapeTargets({ dir, manifest: next });
   return { testnet: { dir, manifest: next }, node };
 }
 
@@ -131,6 +133,7 @@ export async function removeNode(testnet: Testnet, name: string): Promise<Testne
     ...(removed.home && { removed: [...(manifest.removed ?? []), removed] }),
   };
   writeManifest(dir, next);
+  writeScrapeTargets({ dir, manifest: next });
   keepJournal(dir, name);
   rmSync(nodeFolder(dir, name), { recursive: true, force: true });
   return { dir, manifest: next };
