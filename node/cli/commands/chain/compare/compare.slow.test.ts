@@ -95,6 +95,34 @@ it('says that two branches are valid, and how far it has traced them', async () 
   );
 });
 
+it('reports a disagreement if both final blocks lie above the fork, even where it cannot trace', async () => {
+  const finalAt = (index, above) => {
+    const node = split.connect(index);
+    const call = async (method, params) => {
+      const result = await node.call(method, params);
+      return method === 'chain_getInfo' ? { ...result, finalHeight: split.shared.height + above } : result;
+    };
+    return { ...node, call };
+  };
+  const pruned = failing(finalAt(3, 1), ['chain_traceBlock'], 'HISTORY_NOT_KEPT');
+
+  expect((await compareAsJson(finalAt(0, 2), finalAt(3, 0))).outcome).toBe('branches');
+  for (const second of [finalAt(3, 1), pruned]) {
+    expect(await compareAsJson(finalAt(0, 2), second)).toMatchObject({
+      code: 7,
+      outcome: 'disagree',
+      block: null,
+    });
+
+    const { out } = await compare(finalAt(0, 2), second);
+    expect(out).toContain(
+      `n01 and n04 disagree on which blocks are final: after block ${split.shared.height} (`,
+    );
+    expect(out).toMatch(/wattmesh status --rpc '?URL1'?\n +wattmesh status --rpc '?URL2/);
+    expect(out.includes('Both accept every block')).toBe(second !== pruned);
+  }
+});
+
 it('prints the fork, both builds and any refusal if a node cannot trace', async () => {
   const { height, idHex: hash, author, signed } = split.chain(3).tip();
   const refusal = {

@@ -39,6 +39,7 @@ export interface Comparison extends Fork {
   refusals: Pair<Refusal[]>;
   /** The number of blocks that both nodes traced alike. */
   alike: number;
+  /** Null also with `disagree`, if only the final blocks conflict. */
   disagreement: Disagreement | null;
   gaps: Gap[];
 }
@@ -149,7 +150,9 @@ async function findDisagreement(
   return { alike, disagreement: null, gaps };
 }
 
-function decideOutcome({ branches }: Fork, gaps: readonly Gap[]): Comparison['outcome'] {
+function decideOutcome({ tips, shared, branches }: Fork, gaps: readonly Gap[]): Comparison['outcome'] {
+  // No node leaves its final block, so such branches never join, however valid their blocks are.
+  if (tips.every(({ finalHeight }) => finalHeight > shared.height)) return 'disagree';
   if (gaps.some(({ block }) => block.isOnChain)) return 'untraced';
 
   const ahead = branches.filter((branch) => branch.length > 0).length;

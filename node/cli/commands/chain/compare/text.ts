@@ -183,6 +183,26 @@ function describeBranches(report: Report): Paragraph[] {
   ];
 }
 
+/** Only a node's own status knows whether leaving its final block is safe to suggest. */
+function describeFinalConflict(report: Report): Paragraph[] {
+  const { nodes, gaps } = report;
+  const isTraced = !gaps.some(({ block }) => block.isOnChain);
+
+  return [
+    [
+      `${nameBoth(report)} disagree on which blocks are final: ${describeFork(report)}.`,
+      'Each holds a block of its own branch as final, so the branches can never join.',
+      ...(isTraced ? [describeTraced(report, 'every block of both branches')] : []),
+    ],
+    tabulateNodes(report),
+    [
+      'A build with other rules of finality can cause this, even if no node runs it any more.',
+      'Decide which branch is right. The node that most miners have left says how to rejoin them:',
+      ...nodes.map(({ address }) => `  wattmesh status${address}`),
+    ],
+  ];
+}
+
 function describeRefusals({ nodes, refusals, formats }: Report): Paragraph {
   const lines = nodes.flatMap(({ name }, side) =>
     refusals[side]!.toSorted((a, b) => a.height - b.height).map(
@@ -213,7 +233,9 @@ function describeOutcome(report: Report): Paragraph[] {
     case 'agree':
       return describeAgreement(report);
     case 'disagree':
-      return describeDisagreement(report, report.disagreement!);
+      return report.disagreement === null
+        ? describeFinalConflict(report)
+        : describeDisagreement(report, report.disagreement);
     case 'behind':
       return describeLag(report);
     case 'branches':
