@@ -70,3 +70,24 @@ it("quotes the error of a testnet's node beside the testnet's own advice", async
   expect(err).toMatch(/the cause \(FOLDER_GONE\)\s+the remedy\s+then .*wattmesh testnet/);
   expect(err.match(/its last error/g)).toHaveLength(1);
 });
+
+it.each([
+  ['name', (dir) => `n02 --dir ${dir}`, (dir) => `--dir ${dir} --node n02`],
+  ['folder', (dir) => nodeFolder(dir, 'n02'), (dir) => `--data-dir ${nodeFolder(dir, 'n02')}`],
+])(
+  'names the log and the height of a compared node that a bug has stopped, given by %s',
+  async (_, name, address) => {
+    const { dir } = scriptTestnet().testnet;
+    const home = nodeFolder(dir, 'n02');
+    const line = { ...fatal(2000), err: { message: 'the cause' }, bug: true, tipHeight: 21 };
+    writeFiles({ [`${home}/node.log`]: `${JSON.stringify(line)}\n` });
+    rmSync(`${home}/running.json`, { force: true });
+    markRunning('other');
+
+    const { err } = await runWithNodes(`chain compare ./other ${name(dir)}`, {
+      node_info: () => ({ roles: [] }),
+    });
+    expect(err).toContain('the cause, with its tip at block 21\n');
+    expect(err).toContain(`read its log: wattmesh logs ${address(dir)}\n`);
+  },
+);

@@ -1,6 +1,6 @@
 /** Finds in a stopped node's log the error that ended it. */
 
-import { createLineReader, parseLogLine } from '../../testnet/launcher/log-lines.ts';
+import { createLineReader, describeBugHeight, parseLogLine } from '../../testnet/launcher/log-lines.ts';
 import { dataFolder } from '../inputs/config/data-folder.ts';
 import { readLastStart } from '../inputs/config/last-start.ts';
 import { statIfReachable } from '../platform/files/folder-owner.ts';
@@ -26,6 +26,7 @@ export function describeLastExit(dataDir: string): string | null {
     .map(({ timeMs, message, fields }) => ({
       timeMs,
       isOfStart: message === 'the node cannot start',
+      place: describeBugHeight(fields),
       err: (fields.err ?? { message }) as Partial<Record<'message' | 'code' | 'remedy', string>>,
     }))
     // A refused second start says nothing about the node that ran.
@@ -37,5 +38,5 @@ export function describeLastExit(dataDir: string): string | null {
 
   const { message, code, remedy = 'read its log: wattmesh logs' } = fatal.err;
   const time = `${formatLocalTime(fatal.timeMs, 'UTC', 'second')} UTC`;
-  return `its last error, at ${time}: ${message}${code ? ` (${code})` : ''}\n${remedy}`;
+  return `its last error, at ${time}: ${message}${code ? ` (${code})` : ''}${fatal.place}\n${remedy}`;
 }

@@ -48,6 +48,12 @@ export async function recordTarget(dataDir: string | null, node: string | undefi
   typed.node = node;
 }
 
+/** Makes printed commands address this node. A command that names several calls it before it connects to each. */
+export async function selectNode({ rpc, node, 'data-dir': dataDir }: Selection): Promise<void> {
+  typed = { dir: typed.dir, rpc: rpc && removeSecrets(rpc), 'data-dir': dataDir };
+  await recordTarget(dataDir ?? null, node);
+}
+
 /** The data folder of the node that the command named or reached; null if none is known. */
 export const findSelectedFolder = (): string | null => folder?.path ?? null;
 

@@ -16,13 +16,13 @@ const STACK = `Error: no tip
 const RUNNING = JSON.stringify({ url: 'http://127.0.0.1:1', p2p: [], pid: 1, startedMs: 1, peerId: 'a' });
 
 const logFatal = (time, fields) => `${JSON.stringify({ level: 60, time, msg: 'fatal', ...fields })}\n`;
-const bug = { bug: true, err: { message: 'no tip', stack: STACK } };
+const bug = { bug: true, tipHeight: 12, err: { message: 'no tip', stack: STACK } };
 const ioError = { err: { message: 'the disk failed', code: 'STORE_IO_FAILED' } };
 
 it.each([
   [
     'bug',
-    'exited on a bug: no tip, at node/chain/core/machine.ts:161',
+    'exited on a bug: no tip, at node/chain/core/machine.ts:161, with its tip at block 12',
     { 'node.log': logFatal(6000, bug) + logFatal(6001, ioError) },
   ],
   ['error', 'exited: the disk failed (STORE_IO_FAILED)', { 'node.log': logFatal(6000, ioError) }],

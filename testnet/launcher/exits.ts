@@ -7,7 +7,7 @@ import { dataFolder } from '../../node/inputs/config/data-folder.ts';
 import { readRunningFile } from '../../node/inputs/config/running-file.ts';
 import { findLocation } from '../../node/platform/log/bug-record.ts';
 import { outputPath } from './launcher.ts';
-import { createLineReader, parseLogLine } from './log-lines.ts';
+import { createLineReader, describeBugHeight, parseLogLine } from './log-lines.ts';
 import { findEnding } from './processes.ts';
 import { readNodeProcess } from './state.ts';
 
@@ -39,7 +39,8 @@ function findLoggedError(folder: string, sinceMs: number): Exit | null {
   if (line.fields.bug !== true) return { cause: 'error', text: `exited: ${what}${code ? ` (${code})` : ''}` };
 
   const location = findLocation(String(stack));
-  return { cause: 'bug', text: `exited on a bug: ${what}${location === null ? '' : `, at ${location}`}` };
+  const place = `${location === null ? '' : `, at ${location}`}${describeBugHeight(line.fields)}`;
+  return { cause: 'bug', text: `exited on a bug: ${what}${place}` };
 }
 
 /** Finds an error from before the log was open, or of Node.js itself. Only its remedy or stack may follow it. */

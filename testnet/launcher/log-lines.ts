@@ -53,6 +53,11 @@ export function parseLogLine(node: string, text: string): LogLine {
   }
 }
 
+/** Says where a bug stopped a node, as a clause to append; empty for any other line. */
+export function describeBugHeight({ bug, tipHeight }: LogLine['fields']): string {
+  return bug === true && typeof tipHeight === 'number' ? `, with its tip at block ${tipHeight}` : '';
+}
+
 function fieldText(value: unknown): string {
   if (typeof value === 'string') return /^[^\s"=]+$/.test(value) ? value : JSON.stringify(value);
   if (typeof value !== 'object' || value === null) return String(value);

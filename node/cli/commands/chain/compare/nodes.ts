@@ -7,7 +7,7 @@ import { hasCode, WattmeshError } from '../../../../platform/util/errors.ts';
 import { usageError } from '../../../../platform/util/usage-error.ts';
 import { formatBuild } from '../../../../platform/util/version.ts';
 import { connectToNode } from '../../../connect.ts';
-import { formatOptions } from '../../../selection.ts';
+import { formatOptions, selectNode } from '../../../selection.ts';
 
 export type Pair<T> = readonly [T, T];
 
@@ -54,6 +54,9 @@ async function connect(text: string, keyFiles: string[], { dir, timeout }: NodeA
   const selection = parseNode(text);
   const key = { 'read-key-file': selection.rpc === undefined ? undefined : keyFiles.shift() };
   const unset = { rpc: undefined, node: undefined, 'data-dir': undefined };
+
+  // An error about this node must not print commands for the other.
+  await selectNode(selection);
   const { client } = await connectToNode({ ...unset, ...selection, ...key, dir, timeout, json: false });
 
   const info = await readInfo(client, text);
