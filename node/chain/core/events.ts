@@ -137,6 +137,8 @@ export type Notice =
   | { type: 'adopted'; node: HeaderNode }
   /** The headers of a peer's deep fork are better than the main chain; its blocks are now downloaded. */
   | { type: 'deepFork'; peer: string; forkHeight: number }
+  /** The node has become stranded, on a branch that its peers left after `forkHeight`. Null: it no longer is. */
+  | { type: 'stranded'; forkHeight: number | null }
   | { type: 'safeMode'; reason: string };
 
 export type Effect =

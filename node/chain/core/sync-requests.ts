@@ -26,7 +26,6 @@ import { type Claimant, hasShownFarAbove, isFarAbove } from './sync-status.ts';
 export const REQUEST_TIMEOUT_MS = 5000;
 
 export interface PeerState extends Claimant {
-  readonly peer: string;
   /** Its `claim`, unless it has failed or had nothing new since. */
   status: Status | null;
   statusAskedMs: number;

@@ -15,18 +15,43 @@ const SILENT_AFTER_MISSED = 2;
 export interface SyncStatus {
   readonly state: 'in-sync' | 'catching-up' | 'stuck';
   /** Why the node is stuck; null in the other states. */
-  readonly cause: 'pruned' | 'no-progress' | 'no-peers' | 'silent-peers' | 'clock' | 'safe-mode' | null;
-  /** Whether a much better chain is known. A node without peers is stuck, but need not be behind. */
+  readonly cause:
+    | 'pruned'
+    | 'no-progress'
+    | 'no-peers'
+    | 'silent-peers'
+    | 'clock'
+    | 'safe-mode'
+    | 'stranded'
+    | null;
+  /** Whether a much better chain is known, or the node is stranded. A node without peers is stuck, but need not be behind. */
   readonly isBehind: boolean;
   readonly targetHeight: number;
   /** The first block that the node lacks, and the oldest that a peer has; set only with `pruned`. */
   readonly gap: { readonly neededHeight: number; readonly offeredHeight: number } | null;
+  /** Set only with `stranded`. */
+  readonly stranding?: Stranding;
+}
+
+/** The branch that a stranded node's peers extend. Headers cannot show which side has the right rules. */
+export interface Stranding {
+  /** The last common block, which lies below this node's final block. */
+  readonly forkHeight: number;
+  /** A miner that extends it, by its member number. */
+  readonly author: number;
+  /** It has a higher final block, by this build's rules and the miners in force at this node's final block. */
+  readonly hasHigherFinal: boolean;
+  /** It lacks a recovery that this node's operator has accepted. */
+  readonly lacksRecovery: boolean;
 }
 
 /** What a full peer says of its chain, and what it has proven. */
 export interface Claimant {
+  readonly peer: string;
   /** Its last status. */
   claim: Status | null;
+  /** The id of its tip, from its last status or `follow` answer. */
+  reportedTip: Uint8Array | null;
   /** Its first status is still awaited. */
   isNew: boolean;
   /** It did not deliver the better chain that it claimed. Only headers or blocks of such a chain clear this. */
@@ -43,8 +68,9 @@ export interface Claimant {
   refusesStatus?: boolean;
 }
 
-export const NEW_CLAIMANT: Readonly<Claimant> = {
+export const NEW_CLAIMANT: Readonly<Omit<Claimant, 'peer'>> = {
   claim: null,
+  reportedTip: null,
   isNew: true,
   isDoubted: false,
   shown: null,
@@ -63,6 +89,8 @@ export interface SyncFacts {
   readonly wallMs: number;
   /** A deep fork has proven to be better, and is being downloaded. */
   readonly isSwitching?: boolean;
+  /** Set while the node is stranded. */
+  readonly stranding?: Stranding | undefined;
 }
 
 export function isFarAbove(header: Pick<HeaderNode, 'height'> | null, own: HeaderNode): boolean {
@@ -77,7 +105,7 @@ export function hasShownFarAbove({ shown }: Claimant, own: HeaderNode): boolean 
   return shown !== null && shown.work > own.work && isFarAbove(shown, own);
 }
 
-export function hasPrunedBlock({ claim }: Claimant, height: number): boolean {
+export function hasPrunedBlock({ claim }: Pick<Claimant, 'claim'>, height: number): boolean {
   return claim !== null && claim.baseHeight >= height;
 }
 
@@ -90,6 +118,11 @@ function isSilent(peer: Claimant, tip: HeaderNode): boolean {
   // On a slow link, status requests time out behind the blocks that the peer is sending.
   const mayBeSending = claimsFarAbove(peer, tip) && !peer.isDoubted;
   return peer.isLinkSilent || (peer.missedStatuses >= SILENT_AFTER_MISSED && !mayBeSending);
+}
+
+/** What a silent peer last said is no evidence of the chain as it is now. */
+export function listAnswering(chain: Chain, peers: Iterable<Claimant>): Claimant[] {
+  return [...peers].filter((peer) => !isSilent(peer, chain.tip()));
 }
 
 function hasAnswered({ isNew, claim, missedStatuses }: Claimant): boolean {
@@ -151,9 +184,8 @@ function findGap(facts: SyncFacts, believed: readonly Status[]): SyncStatus['gap
 }
 
 export function deriveSyncStatus(given: SyncFacts): SyncStatus {
-  const { chain, stalledMs, isSwitching = false } = given;
-  // What a silent peer last said is no evidence of the chain as it is now.
-  const peers = given.peers.filter((peer) => !isSilent(peer, chain.tip()));
+  const { chain, stalledMs, stranding, isSwitching = false } = given;
+  const peers = listAnswering(chain, given.peers);
   const facts = { ...given, peers };
 
   const believed = listBelievedClaims(facts);
@@ -167,6 +199,8 @@ export function deriveSyncStatus(given: SyncFacts): SyncStatus {
   if (chain.safeMode() !== null) return { ...known, state: 'stuck', cause: 'safe-mode' };
   if (given.peers.length === 0) return { ...known, state: 'stuck', cause: 'no-peers' };
   if (peers.length === 0) return { ...known, state: 'stuck', cause: 'silent-peers' };
+  if (stranding !== undefined)
+    return { ...known, state: 'stuck', cause: 'stranded', isBehind: true, stranding };
   if (!isBehind) return { ...known, state: peers.some(hasAnswered) ? 'in-sync' : 'catching-up', cause: null };
   if (isHeldByClock(facts)) return { ...known, state: 'stuck', cause: 'clock' };
 

@@ -57,9 +57,12 @@ export interface Sync {
   peerDown(peer: string): void;
   setSilent(peer: string, isSilent: boolean): void;
   findPeer(peer: string): Readonly<Claimant> | undefined;
+  listPeers(): Iterable<Readonly<Claimant>>;
   /** Whether the peer has pruned the next block that this node needs. */
   hasPruned(peer: string): boolean;
-  status(facts: Pick<SyncFacts, 'wallMs' | 'isSwitching'> & { needsBlocks: boolean }): SyncStatus;
+  status(
+    facts: Pick<SyncFacts, 'wallMs' | 'isSwitching' | 'stranding'> & { needsBlocks: boolean },
+  ): SyncStatus;
   pendingRequests(): number;
   /** The most work and highest justified height reported by peers; null: no status yet. */
   bestPeerStatus(): { work: bigint; justifiedHeight: number } | null;
@@ -101,7 +104,7 @@ function updatePeerStatus(sync: SyncState, peer: PeerState, status: Status): voi
   peer.missedStatuses = 0;
   if (peer.status === status) return;
 
-  Object.assign(peer, { status, claim: status, isNew: false });
+  Object.assign(peer, { status, claim: status, reportedTip: status.tipId, isNew: false });
   peer.isDeferred &&= status.work > sync.chain.tip().work;
   sync.comparedVersion = null;
 }
@@ -264,6 +267,7 @@ export function createSync(chain: Chain, rng: Rng, limits: CoreLimits = DEFAULT_
     peerDown: (peer) => removePeer(sync, peer),
     setSilent: (peer, isSilent) => recordSilence(peers.get(peer), isSilent),
     findPeer: (peer) => peers.get(peer),
+    listPeers: () => peers.values(),
     hasPruned: (peer) => hasPrunedBlock(peers.get(peer) ?? NEW_CLAIMANT, findNeededHeight(chain)),
     status: (facts) => readStatus(sync, facts),
     pendingRequests: () => pending.size,

@@ -6,13 +6,28 @@ import { SET_CLOCK } from '../roles/clock/offset.ts';
 import type { SyncReport } from '../rpc/schema/node.ts';
 import type { NodeAccess } from './node-access.ts';
 import { blameRefusal, findBlockingRefusal, type RefusalAccess } from './open-refusals.ts';
+import { type BanAccess, explainBans } from './own-bans.ts';
+import { adviseOnStranding, describeStranding, type StrandingAccess } from './stranding.ts';
 import { describeProgress, isLongSync } from './sync-progress.ts';
 
-type SyncAccess = Pick<NodeAccess, 'config' | 'store' | 'rejoinNote' | 'syncProgress'> & RefusalAccess;
+type SyncAccess = Pick<NodeAccess, 'config' | 'store' | 'rejoinNote' | 'syncProgress'> &
+  RefusalAccess &
+  StrandingAccess &
+  BanAccess;
 type SyncExplanation = Pick<SyncReport, 'state' | 'cause' | 'detail' | 'remedy' | 'progress'>;
 
 const CHECKPOINT_REMEDY =
   'connect it to a node that keeps all blocks (p2p.seeds); or run wattmesh chain checkpoint on a node that you trust, and restart this one with wattmesh start --from-checkpoint HEIGHT:HASH';
+
+/**
+ * A node that has blocks ignores a checkpoint while its peers can serve it, so its database has to go. Moving that by
+ * hand would lose a miner's record of signatures.
+ */
+const SKIP_BLOCKS_REMEDY =
+  'wait, or, unless this node does the billing, skip the older blocks and their statements: ' +
+  'on a node that you trust, run wattmesh chain checkpoint; ' +
+  'stop this node, run wattmesh data resync and start it with --from-checkpoint HEIGHT:HASH; ' +
+  'you then trust whoever gave you the checkpoint for the whole chain up to it';
 
 /** A disagreement about the rules looks like one of these. */
 const CONNECTION_CAUSES: readonly SyncReport['cause'][] = ['no-peers', 'silent-peers', 'no-progress'];
@@ -33,16 +48,6 @@ function describeLag(access: SyncAccess, { targetHeight }: SyncStatus): string {
   return targetHeight > height ? `at block ${height} of ${targetHeight}` : `at block ${height}`;
 }
 
-/** A node that has blocks ignores a checkpoint while its peers can serve it, so its database has to go. */
-function suggestCheckpoint({ store }: SyncAccess): string {
-  return (
-    'wait, or, unless this node does the billing, skip the older blocks and their statements: ' +
-    'on a node that you trust, run wattmesh chain checkpoint; ' +
-    `stop this node, move ${store.isLight ? 'headers/' : 'chain/'} out of its data folder, and start it with ` +
-    '--from-checkpoint HEIGHT:HASH; you then trust whoever gave you the checkpoint for the whole chain up to it'
-  );
-}
-
 function explainCatchingUp(access: SyncAccess, at: string): Omit<SyncExplanation, 'state' | 'cause'> {
   const progress = access.syncProgress?.();
   if (!progress) return { detail: `catching up, ${at}`, remedy: null };
@@ -50,12 +55,12 @@ function explainCatchingUp(access: SyncAccess, at: string): Omit<SyncExplanation
   return {
     progress,
     detail: `catching up, ${at}: ${describeProgress(progress)}`,
-    remedy: isLongSync(progress) ? suggestCheckpoint(access) : null,
+    remedy: isLongSync(progress) ? SKIP_BLOCKS_REMEDY : null,
   };
 }
 
 function explainStatus(access: SyncAccess, status: SyncStatus): SyncExplanation {
-  const { state, cause, isBehind, gap } = status;
+  const { state, cause, isBehind, gap, stranding } = status;
   const at = describeLag(access, status);
   const stuck = (why: string, remedy: string): SyncExplanation => ({
     state,
@@ -80,6 +85,9 @@ function explainStatus(access: SyncAccess, status: SyncStatus): SyncExplanation 
       'see "Safe mode" in docs/guides/troubleshooting.md',
     );
   }
+  if (stranding !== undefined) {
+    return stuck(describeStranding(access, stranding), adviseOnStranding(access, stranding));
+  }
   if (gap !== null) {
     const why = `its peers have pruned the blocks that it needs (it lacks block ${gap.neededHeight}, and their oldest is ${gap.offeredHeight})`;
     return stuck(why, access.rejoinNote?.() ?? CHECKPOINT_REMEDY);
@@ -98,8 +106,12 @@ function explainStatus(access: SyncAccess, status: SyncStatus): SyncExplanation 
   }
 
   if (!isBehind && !hasFellowMiners(access)) return inSync;
-  if (cause === 'no-peers')
-    return cutOff('no full node among the peers', 'check the internet connection and p2p.seeds');
+  if (cause === 'no-peers') {
+    const bans = explainBans(access);
+    return bans === undefined
+      ? cutOff('no full node among the peers', 'check the internet connection and p2p.seeds')
+      : cutOff(bans.detail, bans.remedy);
+  }
   if (cause === 'silent-peers') {
     return cutOff(
       'no full node among the peers answers',

@@ -37,18 +37,17 @@ function startSync({ height = 0, targetHeight, isLight = true, start = 'genesis'
   return { run, status, printed };
 }
 
-it.each([
-  [{ isLight: true }, 'headers/'],
-  [{ isLight: false }, 'chain/'],
-  [{ isLight: false, start: 'snapshot' }, 'chain/'],
-])('gives the share done, the time left and the way to a checkpoint: %j', (kind, folder) => {
-  // It gains 99 blocks a second on the chain, so 118,800 blocks take 1,200 s.
-  expect(startSync({ targetHeight: 148_800, ...kind }).run(300, 100)).toMatchObject({
-    progress: { doneBps: 2016, remainingMs: 1_200_000 },
-    detail: 'catching up, at block 30000 of 148800: 20 % done, about 20 min left',
-    remedy: expect.stringMatching(`${folder}.*--from-checkpoint.*trust whoever gave you`),
-  });
-});
+it.each([{ isLight: true }, { isLight: false }, { isLight: false, start: 'snapshot' }])(
+  'gives the share done, the time left and the way to a checkpoint: %j',
+  (kind) => {
+    // It gains 99 blocks a second on the chain, so 118,800 blocks take 1,200 s.
+    expect(startSync({ targetHeight: 148_800, ...kind }).run(300, 100)).toMatchObject({
+      progress: { doneBps: 2016, remainingMs: 1_200_000 },
+      detail: 'catching up, at block 30000 of 148800: 20 % done, about 20 min left',
+      remedy: expect.stringMatching(/data resync.*--from-checkpoint.*trust whoever gave you/),
+    });
+  },
+);
 
 it.each([
   [59_400, false],

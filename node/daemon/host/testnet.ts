@@ -116,6 +116,7 @@ export function observeTestnet(
       noteFates(notice);
       if (notice.type === 'invalid') noteRefusal(journal, { ...notice, source: 'peer' });
       if (notice.type === 'dropped') noteDrop(journal, core, notice);
+      if (notice.type === 'stranded') noteStranding(journal, core, notice.forkHeight);
     },
   };
 }
@@ -143,6 +144,10 @@ function noteReorganisation(journal: Journal, record: ReorgRecord): void {
 function noteRefusal(journal: Journal, { node, violation, source }: Refusal): void {
   const block = { height: node.height, hash: node.idHex, miner: accountName(node.author) };
   journal.note({ event: 'invalid', block, rule: violation.code, source, ...readStamp() });
+}
+
+function noteStranding(journal: Journal, { chain }: Core, forkHeight: number | null): void {
+  journal.note({ event: 'stranded', forkHeight, finalHeight: chain.final().height, ...readStamp() });
 }
 
 function locateChain({ chain }: Core): ChainPosition {

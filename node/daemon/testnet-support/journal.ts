@@ -82,6 +82,8 @@ export type JournalEntry =
   | ({ event: 'abandoned'; forkHeight: number; oldHeight: number; oldHash: string } & Stamp)
   /** A block broke a rule. With `store`, a start found it on disk, and ignored its branch. */
   | ({ event: 'invalid'; block: Required<JournalBlock>; rule: string; source: 'peer' | 'store' } & Stamp)
+  /** Most peers extend a branch that forks after `forkHeight`, below the final block. Null: they no longer do. */
+  | ({ event: 'stranded'; forkHeight: number | null; finalHeight: number } & Stamp)
   /** Of a client's write on this node (`isWrite`), or of transactions whose block was orphaned. */
   | ({
       event: 'fate';
@@ -237,6 +239,7 @@ function createEntrySchemas(): Record<JournalEntry['event'], z.ZodType> {
     }),
     abandoned: timed.extend({ forkHeight: z.int(), oldHeight: z.int(), oldHash: z.string() }),
     invalid: timed.extend({ block: block.required(), rule: z.string(), source: z.enum(['peer', 'store']) }),
+    stranded: timed.extend({ forkHeight: z.int().nullable(), finalHeight: z.int() }),
     fate: timed.extend({
       ids: z.array(z.string()),
       fate: z.enum(FATES),

@@ -43,6 +43,7 @@ function listWarnings(
     config,
     store,
     refusedBlocks: () => [],
+    network: {},
     ...own,
   })();
 }

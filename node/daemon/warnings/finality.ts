@@ -10,6 +10,7 @@ import { listNames } from '../../platform/util/list-names.ts';
 import { spanText } from '../../platform/util/time.ts';
 import { genesisOf, type NodeAccess } from '../access/node-access.ts';
 import { blameRefusal, findBlockingRefusal } from '../access/open-refusals.ts';
+import { explainBans } from '../access/own-bans.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
 
 /** A healthy chain shows a quorum of authors well within this many finality depths, or quorums if those are larger. */
@@ -34,6 +35,8 @@ export interface FinalityFacts {
   author?: number | null;
   /** The height of a refused block that may have split the miners. */
   refusedHeight?: number | undefined;
+  /** What to do about the node's own bans, if they explain why it has no peers. */
+  banRemedy?: string | undefined;
 }
 
 /** Joins names with commas, truncating a long list. */
@@ -41,16 +44,15 @@ export const joinBriefly = (names: readonly string[]): string => listNames(names
 
 export const namesText = (members: readonly number[]): string => joinBriefly(members.map(accountName));
 
-function chooseRemedy(
-  lacksQuorum: boolean,
-  { miners, author, hasPeers, refusedHeight }: FinalityFacts,
-): string {
+function chooseRemedy(lacksQuorum: boolean, facts: FinalityFacts): string {
+  const { miners, author, hasPeers, refusedHeight } = facts;
   if (refusedHeight !== undefined) return blameRefusal(refusedHeight);
 
   // The only miner needs no peer.
   if (miners.length === 1 && miners[0] === author)
     return 'this node is the only miner: keep it running and mining, and finality resumes by itself';
-  if (!hasPeers) return 'this node has no peers: check its internet connection and p2p.seeds';
+  if (!hasPeers)
+    return facts.banRemedy ?? 'this node has no peers: check its internet connection and p2p.seeds';
   return lacksQuorum
     ? 'ask the owners of the missing miners to start their nodes and run wattmesh doctor; if those run, the network is split: check the connections to them; if they are lost for good, see "Recovering finality" in docs/guides/membership.md'
     : 'run wattmesh doctor on the miners, and check their clocks and connections';
@@ -136,7 +138,7 @@ export function stallWarnings(facts: FinalityFacts): Warning[] {
 export function finalityWarnings(access: NodeAccess): Warning[] {
   const { chain, sync } = access.core;
   const tip = chain.tip();
-  // To a node that is behind, or has yet to hear from its peers, all miners look absent.
+  // To a node that is behind or stranded, or has yet to hear from its peers, all miners look absent.
   const { isBehind, state } = sync.status();
   if (isBehind || state === 'catching-up') return [];
 
@@ -152,6 +154,9 @@ export function finalityWarnings(access: NodeAccess): Warning[] {
     // Lists the peers only when there is a stall to explain.
     get hasPeers() {
       return access.network.peers().length > 0;
+    },
+    get banRemedy() {
+      return explainBans(access)?.remedy;
     },
   });
 }

@@ -25,7 +25,7 @@ function track(given, { miners = [0, 1, 2], authors = miners } = {}) {
     config: { member: 0, p2p: {} },
     core: { chain },
     refusedBlocks: () => [],
-    network: { diagnose: () => state.diagnosis },
+    network: { diagnose: () => state.diagnosis, bans: () => [] },
   };
   const tracker = trackNetwork(access, () => state.nowMs);
   return {

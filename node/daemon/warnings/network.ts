@@ -6,6 +6,7 @@ import type { NetworkDiagnosis } from '../../platform/p2p/interface.ts';
 import { MINUTE_MS } from '../../platform/util/time.ts';
 import type { NodeAccess } from '../access/node-access.ts';
 import { blameRefusal, findBlockingRefusal, type RefusalAccess } from '../access/open-refusals.ts';
+import { BAN_RESULTS, explainBans } from '../access/own-bans.ts';
 import { hasFellowMiners } from '../access/sync-report.ts';
 import type { NetworkHealth } from '../rpc/schema/node.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
@@ -29,13 +30,11 @@ function describeSeed({ result, through }: SeedStatus): string {
   return `connected through another address (${through.isInbound ? `incoming connection from ${other}` : other})`;
 }
 
-/** How a dial ends if one side has banned the other. */
-const BAN_RESULTS: readonly SeedStatus['result'][] = ['blocked', 'closed', 'handshake-failed'];
-
-function adviseOnSeed({ result, addedPeerId }: SeedStatus, refusedHeight: number | undefined): string | null {
+/** `banRemedy` is set if the node knows why it and its peers have banned each other. */
+function adviseOnSeed({ result, addedPeerId }: SeedStatus, banRemedy: string | undefined): string | null {
   const { remedy } = DIAL_RESULTS[result];
   if (remedy === null) return null;
-  if (refusedHeight !== undefined && BAN_RESULTS.includes(result)) return blameRefusal(refusedHeight);
+  if (banRemedy !== undefined && BAN_RESULTS.includes(result)) return banRemedy;
 
   if (addedPeerId !== undefined)
     return `${remedy}; or forget this added address: wattmesh peers drop ${addedPeerId}`;
@@ -44,20 +43,24 @@ function adviseOnSeed({ result, addedPeerId }: SeedStatus, refusedHeight: number
 
 function summarise(access: NetworkAccess, { seeds, peers }: NetworkDiagnosis): NetworkHealth {
   const refusedHeight = findBlockingRefusal(access)?.height;
+  const bans = peers === 0 ? explainBans(access) : undefined;
+  const banRemedy = refusedHeight === undefined ? bans?.remedy : blameRefusal(refusedHeight);
+
   return {
     peers,
     refusedHeight,
+    bans,
     needsPeers: seeds.length > 0 || hasFellowMiners(access),
     seeds: seeds.map((seed) => ({
       address: seed.address.slice(0, 256),
       result: seed.result,
       detail: describeSeed(seed),
-      remedy: adviseOnSeed(seed, refusedHeight),
+      remedy: adviseOnSeed(seed, banRemedy),
     })),
   };
 }
 
-export function explainNoPeers({ seeds, refusedHeight }: NetworkHealth): Warning {
+export function explainNoPeers({ seeds, refusedHeight, bans }: NetworkHealth): Warning {
   const named = seeds
     .slice(0, MAX_SEEDS_NAMED)
     .map((seed) => `seed node ${withoutPeerId(seed.address)}: ${seed.detail}`);
@@ -66,11 +69,11 @@ export function explainNoPeers({ seeds, refusedHeight }: NetworkHealth): Warning
     seeds.length === 0
       ? 'start the other nodes, or add a reachable node: wattmesh peers add ADDRESS'
       : "wait half a minute for the first dial, then check this computer's internet connection";
-  const advice = seeds.find(({ remedy }) => remedy !== null)?.remedy ?? fallback;
+  const advice = bans?.remedy ?? seeds.find(({ remedy }) => remedy !== null)?.remedy ?? fallback;
 
   return {
     code: 'NO_PEERS',
-    message: `this node has no peers, so it neither trades nor follows the community's chain: ${cause}`,
+    message: `this node has no peers, so it neither trades nor follows the community's chain: ${bans?.detail ?? cause}`,
     remedy: refusedHeight === undefined ? advice : blameRefusal(refusedHeight),
   };
 }

@@ -10,6 +10,7 @@ import { explainNoPeers, trackNetwork } from './network.ts';
 import { checkRefusals } from './refused-blocks.ts';
 
 const HOUR = 3_600_000;
+const BAN = { by: 'node', reason: 'BLOCK_PARENT_INVALID: invalid ancestor' };
 const stateRoot = new Uint8Array(32).fill(1);
 
 /** A node of ten miners at block 5. Block `h` of the trunk is by member `(h - 1) % 10`. */
@@ -24,14 +25,14 @@ function startNode({ hasPeer = true } = {}) {
   const seeds = [{ address: '/ip4/127.0.0.1/tcp/1', result: 'blocked' }];
   const access = {
     core: victim.core,
-    config: { name: 'n01', lab: '../..', member: null, chain: {} },
+    config: { name: 'n01', lab: '../..', member: null, roles: [], chain: {} },
     store: { waiting: () => null },
     miner: null,
     nowMs: () => victim.clock.wallMs,
     network: {
       peers: () => peers,
       meshPeers: () => peers,
-      bans: () => (hasPeer ? [] : [{ by: 'node' }]),
+      bans: () => (hasPeer || history.refusedBlocks().length === 0 ? [] : [BAN]),
       diagnose: () => ({ seeds, peers: peers.length }),
     },
     refusedBlocks() {

@@ -9,6 +9,7 @@ const CODES = new Map<SyncReport['cause'], Warning['code']>([
   ['no-progress', 'SYNC_STUCK'],
   ['silent-peers', 'SYNC_STUCK'],
   ['clock', 'SYNC_STUCK'],
+  ['stranded', 'SYNC_STRANDED'],
 ]);
 
 export function syncWarnings(access: NodeAccess): Warning[] {
@@ -16,7 +17,7 @@ export function syncWarnings(access: NodeAccess): Warning[] {
   const code = CODES.get(cause);
   if (code === undefined) return [];
 
-  return [
-    { code, message: `this node does not follow the community's chain, and is ${detail}`, remedy: remedy! },
-  ];
+  // A stranded node cannot tell which of the two chains is the community's.
+  const chain = cause === 'stranded' ? "its peers' chain" : "the community's chain";
+  return [{ code, message: `this node does not follow ${chain}, and is ${detail}`, remedy: remedy! }];
 }

@@ -30,6 +30,8 @@ export interface TestnetEvent {
     | 'refusal'
     | 'finalityStalled'
     | 'finalityResumed'
+    | 'stranded'
+    | 'strandedEnded'
     | 'accepted'
     | 'mined'
     | 'orphaned'
@@ -54,7 +56,7 @@ export interface TestnetEvent {
   loss?: { fromHeight: number; toHeight: number; hash: string };
   /** Of a refusal: the error code of the rule that `block` breaks. */
   rule?: string;
-  /** Where finality stalled or resumed. */
+  /** Where finality stalled or resumed, or a stranded node's final block. */
   finalHeight?: number;
 }
 

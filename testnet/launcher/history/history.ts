@@ -25,6 +25,7 @@ import { type Traced, traceChains } from './moves.ts';
 import { shortenId } from './names.ts';
 import { listRefusals } from './refusals.ts';
 import { compareStamps, type Entry, listEntries, readSources, type Sources } from './sources.ts';
+import { listStrandings } from './stranding.ts';
 
 export interface HistoryOptions {
   /** The id of a block, a client's write or an orphaned transaction, or its first digits: tell only its life. */
@@ -189,6 +190,7 @@ export function readHistory(
     ...lifecycle.sightings,
     ...listLosses(sources),
     ...listRefusals(sources),
+    ...listStrandings(sources),
     ...reorgs.filter(isShown),
     ...listLives(sources, writeIds, writes),
     ...listStalls(sources, manifest),

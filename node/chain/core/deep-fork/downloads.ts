@@ -42,12 +42,13 @@ export interface Source {
 export type DownloadOutcome = 'done' | 'failed';
 
 /** Context of the event being handled. */
-interface Step {
+export interface Step {
   readonly now: Now;
   readonly effects: Effect[];
 }
 
-export interface DeepForks {
+/** Runs one task at a time, each for one peer. */
+export interface Examiner {
   /** Queues a peer, unless it is backing off. */
   examine(peer: string): void;
   peerDown(peer: string): void;
@@ -70,12 +71,16 @@ interface Running {
 /** The backoff starts at one block spacing and doubles after each failure, at most this many times. */
 const MAX_DOUBLINGS = 5;
 
-export function createDeepForks(chain: Chain, start: (source: Source) => Task<DownloadOutcome>): DeepForks {
+/** Its request ids count down from `firstRequestId`, so that they differ from the core's other ids. */
+export function createExaminer(
+  chain: Chain,
+  start: (source: Source) => Task<DownloadOutcome>,
+  firstRequestId = -1,
+): Examiner {
   const queue = new Set<string>();
   const backoffs = new Map<string, { failures: number; untilMs: number }>();
   let running: Running | null = null;
-  /** Negative, so that they differ from the core's other request ids. */
-  let lastRequestId = 0;
+  let nextRequestId = firstRequestId;
 
   function startNext(step: Step): Running | null {
     for (const peer of queue) {
@@ -118,7 +123,7 @@ export function createDeepForks(chain: Chain, start: (source: Source) => Task<Do
           continue;
         }
 
-        running.requestId = --lastRequestId;
+        running.requestId = nextRequestId--;
         step.effects.push(createEffect(next.value, running.peer, running.requestId));
       }
     },

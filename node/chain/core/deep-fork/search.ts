@@ -88,7 +88,11 @@ export function* walkBranch(
 }
 
 /** Links headers into nodes, stopping at the first unusable one. */
-function linkHeaders(source: Source, rival: CompetingBranch, headers: readonly SignedHeader[]): HeaderNode[] {
+export function linkHeaders(
+  source: Source,
+  rival: CompetingBranch,
+  headers: readonly SignedHeader[],
+): HeaderNode[] {
   const nodes: HeaderNode[] = [];
   for (const signed of headers) {
     // The peer does not have the requested block, or has since switched to another branch.

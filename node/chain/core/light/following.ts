@@ -121,6 +121,7 @@ export function onFollowAnswer(machine: LightMachine, asked: PendingFollow, byte
 
   const answer = bytes && decode(FollowAnswer, bytes);
   if (answer !== null && answer.facts.length === answer.headers.length) {
+    peer.reportedTip = answer.tip;
     applyAnswer(machine, asked, answer);
     judgeAnswer(machine, asked, { answer, isNew: machine.blocks.size > before });
   } else {

@@ -107,7 +107,9 @@ function onStatus(machine: LightMachine, peer: FullPeer, status: Status | null):
   peer.isNew = false;
   peer.isSilent = status === null;
   peer.missedStatuses = status === null ? peer.missedStatuses + 1 : 0;
-  if (status !== null && equalBytes(status.genesisId, chain.genesis.id)) peer.claim = status;
+  if (status !== null && equalBytes(status.genesisId, chain.genesis.id)) {
+    Object.assign(peer, { claim: status, reportedTip: status.tipId });
+  }
 
   const isWatched = peer.failures > 0 || claimsFarAbove(peer, best) || hasPruned(peer, best);
   const waitMs = isWatched ? PROBE_MS : Number.POSITIVE_INFINITY;
@@ -145,12 +147,13 @@ function onProof(machine: LightMachine, peer: FullPeer, best: HeaderNode, bytes:
   peer.isDoubted = !hasShownFarAbove(peer, best);
 }
 
-export function readSyncStatus({ chain, peers, now, stalledSinceMs }: LightMachine): SyncStatus {
+export function readSyncStatus({ chain, peers, now, stalledSinceMs, stranding }: LightMachine): SyncStatus {
   return deriveSyncStatus({
     chain,
     peers: [...peers.values()],
     neededHeight: chain.bestHeader().height + 1,
     stalledMs: now.monoMs - (stalledSinceMs ?? now.monoMs),
     wallMs: now.wallMs,
+    stranding: stranding.current(),
   });
 }

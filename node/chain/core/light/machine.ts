@@ -36,8 +36,7 @@ export interface RestoredBlock {
 
 /** A full node that serves this light node. */
 export interface FullPeer extends Claimant {
-  readonly peer: string;
-  /** The tip that it last reported. */
+  /** The tip of its last answer that was applied in full. */
   told: Uint8Array;
   /** The last header that it sent. */
   reached: HeaderNode | null;
@@ -68,7 +67,7 @@ export type PendingRequest =
   | { kind: 'headers'; peer: string; parent: HeaderNode };
 
 export interface LightMachine
-  extends Pick<Machine, 'mempool' | 'deepForks' | 'stats' | 'now' | 'reportsArrivals'> {
+  extends Pick<Machine, 'mempool' | 'deepForks' | 'stranding' | 'stats' | 'now' | 'reportsArrivals'> {
   readonly chain: Chain;
   /** Branches that this node has just left by rewinding. */
   readonly abandoned: readonly AbandonedBranch[];

@@ -28,7 +28,8 @@ import type { StateStore } from '../../protocol/state-store.ts';
 import type { Block, SignedHeader } from '../../protocol/types.ts';
 import { attempt } from '../attempt.ts';
 import { type Chain, createChain } from '../chain.ts';
-import { createDeepForks } from '../deep-fork/downloads.ts';
+import { createExaminer } from '../deep-fork/downloads.ts';
+import { createStrandingWatch } from '../deep-fork/stranding.ts';
 import type { AbandonedBranch, CoreEvent, DisconnectedBlock } from '../events.ts';
 import { createExcuses, mayBeOutdated } from '../excuses.ts';
 import type { HeaderArchive } from '../header-archive.ts';
@@ -137,6 +138,7 @@ export function createLightCore(options: LightCoreOptions): LightCore {
         catchUp(machine);
         advance(machine);
         machine.deepForks.resume(machine);
+        machine.stranding.resume(machine);
       }
 
       const full = [...peers.values()].sort((a, b) => (a.peer < b.peer ? -1 : 1));
@@ -186,7 +188,8 @@ function createMachine(options: LightCoreOptions): LightMachine {
   const machine: LightMachine = {
     chain,
     mempool: createMempool(rules, { ...DEFAULT_LIMITS, knownTransactions: KNOWN_TRANSACTIONS }),
-    deepForks: createDeepForks(chain, (source) => rewindToDeepFork(machine, source)),
+    deepForks: createExaminer(chain, (source) => rewindToDeepFork(machine, source)),
+    stranding: createStrandingWatch(chain, () => machine.peers.values()),
     abandoned: options.abandoned ?? [],
     avoidedUntilMs: new Map(),
     rng,
@@ -244,6 +247,7 @@ function handle(machine: LightMachine, event: CoreEvent): void {
       machine.peers.delete(event.peer);
       for (const [id, { peer }] of machine.asked) if (peer === event.peer) machine.asked.delete(id);
       machine.deepForks.peerDown(event.peer);
+      machine.stranding.peerDown(event.peer);
       return;
     case 'peerSilence':
       return recordSilence(machine.peers.get(event.peer), event.isSilent);
@@ -251,6 +255,7 @@ function handle(machine: LightMachine, event: CoreEvent): void {
       const asked = machine.asked.get(event.requestId);
       machine.asked.delete(event.requestId);
       machine.deepForks.onAnswer(event.requestId, event.bytes);
+      machine.stranding.onAnswer(event.requestId, event.bytes);
       if (asked?.kind === 'follow') onFollowAnswer(machine, asked, event.bytes);
       if (asked?.kind === 'status' || asked?.kind === 'headers') onProbeAnswer(machine, asked, event.bytes);
       return;

@@ -90,6 +90,7 @@ async function openNode(
     nowMs: () => now.wallMs,
     reorgs: () => [],
     refusedBlocks: () => [],
+    network: {},
     transactionStatus: (idHex: string) => history.status(core, idHex),
     submit: (transaction: Transaction, client: unknown) => ask({ type: 'submit', transaction, client }),
     saveRequest: (request: unknown) => ask({ type: 'saveRequest', request }),

@@ -16,6 +16,10 @@ function networkHealth() {
     refusedHeight: uint32()
       .optional()
       .describe('of a refused block, over which peers may have banned each other'),
+    bans: z
+      .strictObject({ detail: text(), remedy: text() })
+      .optional()
+      .describe('only if the node has no peers because it has banned them'),
     seeds: z.array(
       z.strictObject({
         address: text(256),
@@ -36,7 +40,16 @@ function syncReport() {
   return z.strictObject({
     state: z.enum(SYNC_STATES),
     cause: z
-      .enum(['pruned', 'no-progress', 'no-peers', 'safe-mode', 'disk-full', 'silent-peers', 'clock'])
+      .enum([
+        'pruned',
+        'no-progress',
+        'no-peers',
+        'safe-mode',
+        'disk-full',
+        'silent-peers',
+        'clock',
+        'stranded',
+      ])
       .nullable()
       .describe('null unless stuck'),
     height: uint32(),

@@ -22,6 +22,7 @@ export const HOUSEHOLD_ERRORS = {
   CREDIT_EXHAUSTED: ['failure', "A member's debt has reached its credit limit."],
   CREDIT_LOW: ['failure', "A member's debt is close to its credit limit."],
   SYNC_PRUNED: ['failure', 'The node is behind, and its peers have pruned the blocks that it needs.'],
+  SYNC_STRANDED: ['failure', "Most peers extend a branch that lacks the node's final block."],
   SYNC_STUCK: ['failure', 'No blocks arrive from the peers, or they wait for a slow clock.'],
   FEEDER_FILE: ['failure', 'The feeder file cannot be read, or holds a network that the model lacks.'],
   FINALITY_STALLED: ['failure', 'No new blocks become final, usually because too few miners are active.'],
