@@ -1,9 +1,17 @@
-/** Attacks that withhold valid blocks, to waste other miners' work or revert final blocks. */
+/** Attacks that withhold valid blocks, to waste other miners' work, or to revert or discredit final blocks. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { earliestAuthorMs } from '../../node/chain/consensus/author-spacing.ts';
 import { decode, encode } from '../../node/chain/protocol/codec.ts';
-import { BlocksAnswer, BlocksRequest, HeadersAnswer } from '../../node/chain/protocol/wire.ts';
+import {
+  BlocksAnswer,
+  BlocksRequest,
+  HeadersAnswer,
+  HeadersRequest,
+} from '../../node/chain/protocol/wire.ts';
 import type { Arena, Attack, AttackResult } from './attack.ts';
 import { NOTHING, play, statusBytes } from './attacks-sync.ts';
 import type { Tip } from './forge.ts';
+import type { Answer, HostilePeer } from './peer.ts';
 import { encodeBlock, messageFrame } from './tools.ts';
 import { waitFor } from './view.ts';
 
@@ -14,6 +22,8 @@ const RACES = 6;
 const HONEST_BLOCK_MS = 30_000;
 /** An attacker that is not ahead by then hashes too slowly ever to be. */
 const OVERTAKE_LIMIT_MS = 180_000;
+/** A node that is stranded finds that out within fewer blocks. */
+const STRANDING_BLOCKS = 12;
 
 /** Returns a failure message if the final block was reverted. */
 async function finalityFailure({ view }: Arena, finalHash: string): Promise<string | null> {
@@ -48,17 +58,20 @@ async function selfish(arena: Arena): Promise<AttackResult> {
   return { sent, sinceMs, culprit, detail, fault: await finalityFailure(arena, finalHash) };
 }
 
+/** The parent of the target's final block. */
+function findBelowFinal({ forge }: Arena, finalHash: string): Tip {
+  let { height } = forge.tip().node;
+  while (height > 1 && forge.at(height).node.idHex !== finalHash) height--;
+  return forge.at(height - 1);
+}
+
 /** Mines a single-miner fork from below the target's final block, with more work than the honest chain. */
 async function privateChain(arena: Arena): Promise<Tip[]> {
   const { forge, view } = arena;
   const finalHash = await view.finalBlock();
   await arena.refresh();
-  const { node: tip } = forge.tip();
   const { spacingMs } = forge.rules.genesis.params;
-
-  let height = tip.height;
-  while (height > 1 && forge.at(height).node.idHex !== finalHash) height--;
-  const fork = forge.at(height - 1);
+  const fork = findBelowFinal(arena, finalHash);
 
   const chain: Tip[] = [];
   const ahead = (share: bigint) => {
@@ -112,6 +125,66 @@ async function overpower(arena: Arena): Promise<AttackResult> {
   return { ...result, fault, detail: `${chain.length} blocks with more work than the honest ones` };
 }
 
+/** Adds a block that is dated now, or as soon as its author may follow. Waits until it is due. */
+async function extendNow({ forge, signal }: Arena, parent: Tip): Promise<Tip> {
+  const { miners, params } = forge.rules.genesis;
+  const { spacingMs } = params;
+  const allowedMs =
+    params.authorSpacing === 1
+      ? earliestAuthorMs(parent.node, forge.miner!.member, { minerCount: miners.length, spacingMs })
+      : 0;
+
+  const timestampMs = Math.max(Date.now(), parent.node.timestampMs + spacingMs, allowedMs);
+  await delay(timestampMs - Date.now(), undefined, { signal });
+  return forge.next(parent, timestampMs);
+}
+
+/** Outnumbers the target's peers with identities that all serve one growing fork from below its final block. */
+async function strand(arena: Arena): Promise<AttackResult> {
+  const { view } = arena;
+  const finalHash = await view.finalBlock();
+  await arena.refresh();
+  const branch = [await extendNow(arena, findBelowFinal(arena, finalHash))];
+
+  let sent = 0;
+  const answer = (protocol: string, request: Uint8Array): Answer => {
+    const { id: tipId, height, work } = branch.at(-1)!.node;
+    if (protocol === 'status')
+      return statusBytes(arena, { tipId, tipHeight: height, finalHeight: height, work });
+    if (protocol !== 'headers') return NOTHING;
+
+    sent++;
+    const known = new Set(decode(HeadersRequest, request)?.locator.map((id) => id.toHex()));
+    const from = branch.findLastIndex(({ node }) => known.has(node.idHex)) + 1;
+    return encode(
+      HeadersAnswer,
+      branch.slice(from).map(({ node }) => node.signed),
+    );
+  };
+
+  const sinceMs = performance.now();
+  const count = (await view.peerIds()).length + 1;
+  const peers: HostilePeer[] = [];
+  while (peers.length < count) peers.push(await arena.meet({ answer }));
+
+  let unready: string | null = null;
+  while (branch.length < STRANDING_BLOCKS && unready === null) {
+    branch.push(await extendNow(arena, branch.at(-1)!));
+    const { block } = branch.at(-1)!;
+    await peers[branch.length % count]!.send(messageFrame(arena, 'block', encodeBlock(block.signedHeader)));
+    unready = await view.unready();
+  }
+
+  const fault = unready === null ? await finalityFailure(arena, finalHash) : `not ready: ${unready}`;
+  return {
+    sent,
+    sinceMs,
+    culprit: peers[0]!,
+    fault,
+    detail: `${count} peers served ${branch.length} blocks`,
+  };
+}
+
 export const MINING_ATTACKS: readonly Attack[] = [
   {
     name: 'selfish-mining',
@@ -128,5 +201,13 @@ export const MINING_ATTACKS: readonly Attack[] = [
     needsMiner: true,
     allows: ['ignored'],
     run: overpower,
+  },
+  {
+    name: 'false-stranding',
+    threat: 'fork below finality',
+    description: 'a valid, growing fork from below the final block, served by most of the peers',
+    needsMiner: true,
+    allows: ['ignored'],
+    run: strand,
   },
 ];

@@ -220,6 +220,12 @@ describe('planted faults', () => {
     expect(judge(plant).get(name)).toMatchObject({ status: 'failed', ok: false });
   });
 
+  it('add a failed check for a node that was stranded', () => {
+    const stranding = { forkHeight: 3, finalHeight: 9, atMs: at(9) };
+    const { named } = judge(set(({ nodes }) => nodes[1].activity, { stranding }));
+    expect(named('failed')).toEqual(['no node was stranded']);
+  });
+
   it.each(Object.entries(UNRELATED))('fail %s too', (when, faults) => {
     expect(judge(...faults).named('failed')).toEqual([]);
 

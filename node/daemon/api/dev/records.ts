@@ -231,6 +231,13 @@ function listRefusedBlocks(entries: JournalContent['entries']): Result<'lab_getA
     }));
 }
 
+function findLastStranding(entries: JournalContent['entries']): Result<'lab_getActivity'>['stranding'] {
+  const last = entries
+    .filter((entry) => entry.event === 'stranded')
+    .findLast(({ forkHeight }) => forkHeight !== null);
+  return last && { forkHeight: last.forkHeight!, finalHeight: last.finalHeight, atMs: Math.floor(last.atMs) };
+}
+
 function readActivity(
   access: NodeAccess,
   { entries, isFull }: JournalContent,
@@ -267,6 +274,7 @@ function readActivity(
       range.steps > 0 && { negotiation: nameStrategy(readSettings(access, range.node)) }),
     bugs: range.node === undefined ? access.bugs?.list() : readBugs(findFolder(access, range.node)),
     refusedBlocks: listRefusedBlocks(entries),
+    stranding: findLastStranding(entries),
     ...(range.steps > 0 && {
       hasOwnPrices: hasOwnPrices(access, range.node),
       hasDevice: hasDevice(readSettings(access, range.node)),
