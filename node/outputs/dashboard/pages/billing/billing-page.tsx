@@ -1,22 +1,24 @@
 /** A month's statements and what has been paid since. The node serves no names. */
 
 import { useQuery } from '@tanstack/react-query';
+import { useState } from 'react';
 import { Link } from 'wouter';
 import { findHome } from '../../../../chain/protocol/home-names.ts';
 import { sumBy } from '../../../../platform/util/sums.ts';
 import { addMonths } from '../../../../platform/util/time.ts';
 import { centsText } from '../../../billing/cents.ts';
 import { finalSteps, type Period, spanText } from '../../../billing/period.ts';
-import { type Bill, isInvoiced, type MonthReading, readBills } from '../../../billing/statements/bills.ts';
+import { type Bill, isInvoiced, type MonthReading } from '../../../billing/statements/bills.ts';
 import { Button } from '../../app/button.tsx';
 import { useHomes } from '../../app/names.ts';
 import { AccountLink, Await, Failure, Figure, Panel, Table } from '../../app/parts.tsx';
 import { setQuery, usePageQuery } from '../../app/urls.ts';
 import { messages } from '../../messages.ts';
-import { call, type RpcFailure } from '../../rpc/client.ts';
+import type { RpcFailure } from '../../rpc/client.ts';
 import { useEnding } from '../../rpc/ended.ts';
 import { queryClient, useRpc } from '../../rpc/queries.ts';
 import { BillPanel } from './bill-panel.tsx';
+import { type FollowedMonth, followMonth } from './follow-month.ts';
 import { InvoicedMonth } from './invoiced-month.tsx';
 
 const text = messages.billing;
@@ -55,6 +57,26 @@ export default function BillingPage() {
   );
 }
 
+const keyMonth = (month: string) => ['block', 'bills', month];
+
+/** The page follows the chain by itself, but not the final savings that a command stores in the node's folder. */
+function RefreshButton({ month }: { month: string }) {
+  const [isBusy, setIsBusy] = useState(false);
+  const readAgain = async () => {
+    const queryKey = keyMonth(month);
+    setIsBusy(true);
+    queryClient.setQueryData<FollowedMonth>(queryKey, (known) => known && { ...known, version: '' });
+    await queryClient.refetchQueries({ queryKey });
+    setIsBusy(false);
+  };
+
+  return (
+    <Button isAvailable={!isBusy} aria-busy={isBusy} onClick={() => void readAgain()}>
+      {text.refresh}
+    </Button>
+  );
+}
+
 function MonthChoice({ period }: { period: Period }) {
   const hasEnded = useEnding() !== undefined;
   const move = (months: number) => setQuery({ month: addMonths(period.month, months) });
@@ -71,11 +93,7 @@ function MonthChoice({ period }: { period: Period }) {
       >
         ▶
       </Button>
-      {!hasEnded && (
-        <button type="button" onClick={() => void queryClient.invalidateQueries({ queryKey: ['bills'] })}>
-          {text.refresh}
-        </button>
-      )}
+      {!hasEnded && <RefreshButton month={period.month} />}
     </p>
   );
 }
@@ -83,10 +101,9 @@ function MonthChoice({ period }: { period: Period }) {
 function Month({ period }: { period: Period }) {
   const asked = usePageQuery().get('id');
   const id = findHome(useHomes(), asked ?? '')?.member ?? asked;
-  // Reading a month is too costly to repeat at every block.
-  const query = useQuery<MonthReading, RpcFailure>({
-    queryKey: ['bills', period.month],
-    queryFn: () => readBills({ call }, period),
+  const query = useQuery<FollowedMonth, RpcFailure>({
+    queryKey: keyMonth(period.month),
+    queryFn: ({ client, queryKey }) => followMonth(period.month, client.getQueryData(queryKey)),
   });
   return (
     <Await query={query}>
