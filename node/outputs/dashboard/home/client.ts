@@ -15,6 +15,8 @@ export interface HomeState {
   readonly home: Served | null;
   /** `login`: the phone's listener asks for its password. `locked`: the RPC port asks for the read key. */
   readonly status: 'loading' | 'ready' | 'login' | 'locked' | 'unreachable' | 'failed';
+  /** With `login`: the phone was logged in, and the node no longer knows its session. */
+  readonly hasLoginEnded?: boolean;
 }
 
 async function readHome(): Promise<Partial<HomeState>> {
@@ -22,8 +24,11 @@ async function readHome(): Promise<Partial<HomeState>> {
     const response = await fetchWithSecret('/home.json', { signal: AbortSignal.timeout(TIMEOUT_MS) });
     if (await isUnauthorised(response)) return { status: 'locked', home: null };
     if (response.status === 401) {
-      const { refused } = (await response.json()) as { refused?: string };
-      if (refused === 'login') return { status: 'login', home: null };
+      const { refused, hasEnded = false } = (await response.json()) as {
+        refused?: string;
+        hasEnded?: boolean;
+      };
+      if (refused === 'login') return { status: 'login', home: null, hasLoginEnded: hasEnded };
     }
 
     return response.ok ? { status: 'ready', home: (await response.json()) as Served } : { status: 'failed' };

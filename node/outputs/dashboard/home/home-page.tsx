@@ -121,7 +121,7 @@ export function HomePage() {
   const [language, setLanguage] = useState(() =>
     languageOf([readStored('localStorage', LANGUAGE_KEY) ?? '', ...navigator.languages]),
   );
-  const [{ status, home }, reload] = useHome();
+  const [{ status, home, hasLoginEnded }, reload] = useHome();
   const hasKey = useSyncExternalStore(onSecret, hasReadKey, hasReadKey);
   const isLinkRefused = useSyncExternalStore(onSecret, hasRefusedLink, hasRefusedLink);
   const { words } = LANGUAGES[language];
@@ -148,6 +148,7 @@ export function HomePage() {
             {words[status]}
           </p>
         )}
+        {status === 'login' && hasLoginEnded && <p className="banner">{words.loginEnded}</p>}
         {status === 'login' && <LoginForm words={words} onLogin={reload} />}
         {status === 'locked' && (
           <p className="card">

@@ -97,7 +97,7 @@ export const DE: Words = {
   lossCauses:
     'Über wenige Tage kann das vorkommen: Umlagen fallen vor Prämien und Erstattungen an, und im Voraus vereinbarter Strom kann von Ihren Zählerwerten abweichen.',
   estimates:
-    'Einige Zählerwerte fehlten oder kamen zu spät. Ihr Strom dieser Zeit wurde nicht mit der Gemeinschaft geteilt. Mit den offiziellen Zählerdaten lässt sich das auf Ihrer Rechnung korrigieren.',
+    'Einige Zählerwerte fehlten oder kamen zu spät. Ihr Strom dieser Zeit wurde nicht mit der Gemeinschaft geteilt, und verspätet gemeldeter Strom kostet den höchsten Preis der Lücke. Nur mit den offiziellen Zählerdaten gilt auf Ihrer Rechnung wieder der Preis der jeweiligen Stunde.',
   'settled-elsewhere': 'Dieser Monat ist abgerechnet. Die endgültige Ersparnis steht auf Ihrer Rechnung.',
   'no-readings':
     'Für diesen Monat gibt es noch keine Zählerwerte. Ersparnis und Strommengen sind daher unbekannt.',
@@ -152,7 +152,10 @@ export const DE: Words = {
     'Diese Seite ist privat. Führen Sie diesen Befehl auf dem Computer aus, auf dem Wattmesh läuft, und öffnen Sie den angezeigten Link:',
   folder: 'ORDNER',
   logIn: 'Anmelden',
-  linkRefused: 'Der Link hat nicht funktioniert. Er ist falsch, schon benutzt oder zu alt.',
+  linkRefused:
+    'Der Link hat nicht funktioniert. Er ist falsch, schon benutzt oder zu alt, oder Ihr Wattmesh-Computer wurde seitdem neu gestartet.',
+  loginEnded:
+    'Sie wurden abgemeldet, weil Ihr Wattmesh-Computer neu gestartet wurde oder ein neues Passwort hat. Melden Sie sich erneut an.',
   keyStays: 'Sie sind weiterhin angemeldet und brauchen keinen Link.',
   logOut: 'Abmelden',
   stillLoggedIn:

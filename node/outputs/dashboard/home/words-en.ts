@@ -95,7 +95,7 @@ export const EN = {
   lossCauses:
     'Over a few days this can happen: levies are charged before rewards and refunds arrive, and electricity agreed ahead may not match what your meter shows.',
   estimates:
-    'Some meter readings were missing or late. Your electricity of that time was not shared with the community. Official meter data can correct this on your invoice.',
+    'Some meter readings were missing or late. Your electricity of that time was not shared with the community, and what was read late costs the highest price of the gap. Only official meter data can bring back each hour’s own price on your invoice.',
   'settled-elsewhere': 'This month has been settled. Your invoice shows the final saving.',
   'no-readings':
     'There are no meter readings for this month yet, so your saving and your electricity are not known.',
@@ -151,7 +151,10 @@ export const EN = {
     'This page is private. To open it, run this command on the computer that runs Wattmesh, and follow the link that it shows:',
   folder: 'FOLDER',
   logIn: 'Log in',
-  linkRefused: 'The link did not work. It is wrong, already used or too old.',
+  linkRefused:
+    'The link did not work. It is wrong, already used or too old, or your Wattmesh computer has restarted since.',
+  loginEnded:
+    'You were logged out, because your Wattmesh computer has restarted or has a new password. Log in again.',
   keyStays: 'You are still logged in, so you need no link.',
   logOut: 'Log out',
   stillLoggedIn:

@@ -94,7 +94,7 @@ export const IT: Words = {
   lossCauses:
     'Su pochi giorni può succedere: i contributi sono addebitati prima di premi e rimborsi, e l’energia concordata in anticipo può differire da quella misurata dal contatore.',
   estimates:
-    'Alcune letture del contatore mancavano o sono arrivate tardi. La sua energia di quel periodo non è stata condivisa con la comunità. I dati ufficiali del contatore permettono di correggerlo in fattura.',
+    'Alcune letture del contatore mancavano o sono arrivate tardi. La sua energia di quel periodo non è stata condivisa con la comunità, e quella letta in ritardo costa il prezzo più alto di quel periodo. Solo i dati ufficiali del contatore riportano in fattura il prezzo di ciascuna ora.',
   'settled-elsewhere': 'Questo mese è stato conguagliato. Il risparmio definitivo è in fattura.',
   'no-readings':
     'Per questo mese non ci sono ancora letture del contatore, quindi risparmio ed energia non sono noti.',
@@ -149,7 +149,10 @@ export const IT: Words = {
     'Questa pagina è privata. Esegua questo comando sul computer su cui gira Wattmesh e apra il link che compare:',
   folder: 'CARTELLA',
   logIn: 'Accedi',
-  linkRefused: 'Il link non ha funzionato. È errato, già usato o scaduto.',
+  linkRefused:
+    'Il link non ha funzionato. È errato, già usato o scaduto, oppure nel frattempo il suo computer Wattmesh è stato riavviato.',
+  loginEnded:
+    'La sessione è terminata perché il suo computer Wattmesh è stato riavviato o ha una nuova password. Acceda di nuovo.',
   keyStays: 'La sessione è ancora aperta, quindi non serve un link.',
   logOut: 'Esci',
   stillLoggedIn:
