@@ -97,6 +97,7 @@ describe.skipIf(executable === null)("the results of the dashboard's forms", { t
     await page.reload();
     const command = sanctions().getByText(`wattmesh regulator cosign ${transaction}`);
     expect(await command.evaluate((code) => code.scrollWidth - code.clientWidth)).toBe(0);
+    expect(await sanctions().getByText('cannot trade from step').count()).toBe(0);
     expect(await seriousFindings(page)).toEqual([]);
 
     await cosign(transaction);

@@ -64,19 +64,22 @@ export function PolicyLab() {
 }
 
 function Lab({ policy }: { policy: Policy }) {
-  const [objective, setObjective] = useState<Objective>('none');
+  const [chosen, setChosen] = useState<Objective>();
   const replaying = useSubmission(replay);
   const signing = useProposal('wattmesh-objective');
   const hasEnded = useEnding() !== undefined;
 
+  const objective = chosen ?? 'none';
   const name = nameObjective(objective, policy);
   const replayed = replaying.attempt?.terms === objective ? replaying.attempt : undefined;
   const isUnchanged = objective === (policy.pending.at(-1)?.policy ?? policy).objective;
   // Only a policy that was replayed can be signed.
   const canSign = replayed?.answer !== undefined && !isUnchanged && !signing.isSpent;
+  // After a reload, a remark on the default would seem to be about the signed change.
+  const hasRemarks = chosen !== undefined || signing.attempt === null;
 
   const choose = (next: Objective) => {
-    setObjective(next);
+    setChosen(next);
     signing.release();
   };
   const startReplay = () => {
@@ -106,8 +109,8 @@ function Lab({ policy }: { policy: Policy }) {
             </OnceButton>
             <DecreeResult of={signing} />
             <p className="quiet">
-              {isUnchanged && !signing.isSpent && text.unchanged(name)}{' '}
-              {objective === 'none' && policy.nodePolicy && text.nodePolicyStays}{' '}
+              {hasRemarks && isUnchanged && !signing.isSpent && text.unchanged(name)}{' '}
+              {hasRemarks && objective === 'none' && policy.nodePolicy && text.nodePolicyStays}{' '}
               {policy.hasPolicyFile && text.policyFileRules}
             </p>
             <TokenNote />

@@ -36,6 +36,8 @@ interface Draft {
   readonly steps?: string;
 }
 
+const BLANK: Draft = { kind: 'suspend', evidence: '' };
+
 /** `key` names a suspension as it was typed. */
 type Sanction = Proposal & { readonly key?: string };
 
@@ -135,13 +137,15 @@ function useSanction(draft: Draft, { nextStep, timeLockSteps }: Policy) {
 }
 
 export function SanctionForm({ policy }: { policy: Policy }) {
-  const [draft, setDraft] = useState<Draft>({ kind: 'suspend', evidence: '' });
+  const [draft, setDraft] = useState(BLANK);
   const [isTried, setIsTried] = useState(false);
   const [asked, setAsked] = useState<Proposal | null>(null);
   const submission = useSubmission(sendSanction, 'wattmesh-sanction');
   const { isSending, isSpent, submit, release } = submission;
   const { member, rule, typedSteps, evidence, preview, warning, proposal } = useSanction(draft, policy);
   const { kind } = draft;
+  // After a reload the fields are blank, and their preview would seem to be that of the signed action.
+  const hasPreview = member !== '' && !isSpent && (draft !== BLANK || submission.attempt === null);
 
   const edit = (change: Partial<Draft>) => {
     setDraft({ ...draft, ...change });
@@ -179,12 +183,12 @@ export function SanctionForm({ policy }: { policy: Policy }) {
       <OnceButton type="submit" isAvailable={!isSpent} aria-busy={isSending}>
         {text.sanctions[kind]}
       </OnceButton>
-      {!isSpent && (
+      {hasPreview && (
         <p className="quiet">
           {preview} {kind !== 'lift' && evidence.id && text.cites(shortHash(evidence.id))}
         </p>
       )}
-      {!isSpent && warning && <p className="notice">{toSentence(warning)}</p>}
+      {hasPreview && warning && <p className="notice">{toSentence(warning)}</p>}
       <DecreeResult of={submission} />
       {asked && (
         <Confirm
