@@ -16,7 +16,7 @@ const WAIT_MS = 120_000;
 /** With this seed, it has no battery and next to no PV, so it can buy in every step. */
 const BUYER = 'n11';
 const OPTIONS = '--manual-clock --single-process --miners 4 --warm-up-days 0 --seed 13701';
-const LEVY = '+ 7.00 ct/kWh levy on energy from the grid';
+const LEVY = '+ 7.00 ct/kWh levy on import that is not shared';
 
 describe.skipIf(executable === null)('trading in a browser', { timeout: 600_000 }, () => {
   let home: TestnetHome;
@@ -192,7 +192,10 @@ describe.skipIf(executable === null)('trading in a browser', { timeout: 600_000 
     await open('market?step=4');
     await page.getByLabel('Energy (Wh)').fill('14');
     await button('Submit order for step 4').click();
-    await form().getByRole('alert').getByText('orders for step 4 is exhausted').waitFor();
+    await form()
+      .getByRole('alert')
+      .getByText('orders for step 4 is exhausted; cancelled and automatic orders count too')
+      .waitFor();
     expect(await findOrderSteps(14)).toEqual([]);
     expect(await seriousFindings(page)).toEqual([]);
 

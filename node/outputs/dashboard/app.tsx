@@ -1,4 +1,5 @@
 /** Routes to the current page and renders it inside the shared frame. */
+
 import {
   type ComponentType,
   lazy,
@@ -12,10 +13,12 @@ import {
 import { usePathname, useSearch } from 'wouter/use-browser-location';
 import { currencyOf, DEFAULT_LOCALE } from '../../chain/protocol/locale.ts';
 import { PAGE_NAMES, type PageName } from '../../daemon/rpc/page-names.ts';
+import type { Result } from '../../daemon/rpc/schema/methods.ts';
 import { arrive } from './app/arrival.ts';
 import { Boundary } from './app/boundary.tsx';
 import { Frame } from './app/frame.tsx';
 import { UnlessLocked } from './app/locked.tsx';
+import { Await } from './app/parts.tsx';
 import { setTitle } from './app/title.ts';
 import { RenderedSearch } from './app/urls.ts';
 import { onVisit, readVisit } from './app/visits.ts';
@@ -39,8 +42,7 @@ const PAGE_OF: Record<PageName, ComponentType> = {
 };
 
 /** Applies the community's time zone and currency, and returns a key that changes with them. */
-function useCommunityLocale(): string {
-  const info = useRpc('node_info', {}, { fresh: 'step' }).data;
+function applyCommunityLocale(info: Result<'node_info'> | undefined): string {
   const locale = { timeZone: info?.timeZone ?? DEFAULT_LOCALE.timeZone, currency: currencyOf(info) };
   setCommunityLocale(locale);
   return `${locale.timeZone} ${locale.currency}`;
@@ -48,7 +50,8 @@ function useCommunityLocale(): string {
 
 /** The URL and navigation update immediately; the page render is deferred so that it does not block input. */
 export function App() {
-  const localeKey = useCommunityLocale();
+  const node = useRpc('node_info', {}, { fresh: 'step' });
+  const localeKey = applyCommunityLocale(node.data);
   const path = usePathname();
   const requested = PAGE_NAMES.find((name) => path === `/${name}`) ?? 'live';
   const page = useDeferredValue(requested);
@@ -75,7 +78,8 @@ export function App() {
     <RenderedSearch value={search}>
       <UnlessLocked>
         <Frame key={localeKey} page={requested}>
-          {content}
+          {/* Until the node has answered, a page would guess its currency, time zone and member. */}
+          {node.data === undefined ? <Await query={node}>{() => null}</Await> : content}
         </Frame>
       </UnlessLocked>
     </RenderedSearch>

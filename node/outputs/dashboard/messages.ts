@@ -9,10 +9,12 @@ import { member } from './messages/member.ts';
 import { network } from './messages/network.ts';
 import { prices } from './messages/prices.ts';
 import { regulator } from './messages/regulator.ts';
+import { unknown } from './messages/unknown.ts';
 
 export const messages = {
   app,
   notYet,
+  unknown,
   pages,
   billing,
   phases,

@@ -15,7 +15,7 @@ import { Clock, usePacedTestnet } from './clock.tsx';
 import { FaultBanner } from './fault-banner.tsx';
 import { ForgetReadKey, RefusedLink } from './locked.tsx';
 import { UnlessOutage, useOutage } from './outage.tsx';
-import { NotRenewed } from './parts.tsx';
+import { Failure, NotRenewed } from './parts.tsx';
 import { Search } from './search.tsx';
 import { ThemeChoice } from './theme.tsx';
 import { TokenInput } from './token.tsx';
@@ -124,7 +124,9 @@ function NodeState() {
 
 function Warnings() {
   const { data, error } = useRpc('chain_getInfo', {});
-  if (data === undefined) return null;
+  // Without it no page knows its steps, and their panels wait.
+  if (data === undefined) return error?.code !== 'NODE_UNREACHABLE' && <Failure failure={error} />;
+
   return (
     <>
       <NotRenewed error={error} />

@@ -1,6 +1,6 @@
+import { explainLevies, type StepLevies } from '../../../daemon/rpc/levy-text.ts';
 import { price } from '../format.ts';
 import { messages } from '../messages.ts';
-import type { StepLevies } from '../rpc/levies.ts';
 
 const text = messages.prices;
 
@@ -16,4 +16,10 @@ export function LeviedPrice(given: { price: string; levies: StepLevies | undefin
       {onExport > 0 && <span className="levy"> {text.exportLevyOf(price(onExport))}</span>}
     </>
   );
+}
+
+/** Says what the levies of these steps fall on. */
+export function LevyNote({ steps }: { steps: readonly (StepLevies | undefined)[] }) {
+  const rules = explainLevies(steps);
+  return rules.length > 0 && <p className="quiet below">{rules.join(' ')}</p>;
 }

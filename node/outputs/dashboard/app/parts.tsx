@@ -100,7 +100,7 @@ export function Failure({ failure }: { failure: RpcFailure | null }) {
 }
 
 /** Text for errors that are expected on a new chain. */
-function notYetWords(code: string): string | undefined {
+export function notYetWords(code: string): string | undefined {
   return Object.entries(messages.notYet).find(([known]) => known === code)?.[1];
 }
 
@@ -114,6 +114,11 @@ export function NotRenewed({ error }: { error: RpcFailure | null }) {
   );
 }
 
+/** Fades what follows it, which still belongs to an earlier choice or is incomplete. A quick answer shows no mark. */
+export function LoadingMark() {
+  return <p className="loading-mark">{messages.app.loading}</p>;
+}
+
 /** Renders `children` with a query's data, or else its loading or error state. */
 export function Await<T>(given: { query: UseQueryResult<T, RpcFailure>; children: (data: T) => ReactNode }) {
   const { query, children } = given;
@@ -121,6 +126,7 @@ export function Await<T>(given: { query: UseQueryResult<T, RpcFailure>; children
     return (
       <>
         <NotRenewed error={query.error} />
+        {query.isPlaceholderData && query.isFetching && <LoadingMark />}
         {children(query.data)}
       </>
     );

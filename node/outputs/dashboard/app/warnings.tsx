@@ -1,4 +1,5 @@
 /** The node's warnings, and the labels of simulated data. */
+
 import { isAboutMembers } from '../../../daemon/rpc/attention.ts';
 import { addressCommands } from '../../../platform/util/printed-commands.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
@@ -9,6 +10,7 @@ import { useTestnet } from '../rpc/testnet.ts';
 import { Attention } from './attention.tsx';
 import { useHomes } from './names.ts';
 import { Notes } from './notes.tsx';
+import { Lacking } from './unknown.tsx';
 
 const POLL_MS = 5000;
 /** These notices only say what kind of data is shown, so they fold away. */
@@ -23,7 +25,8 @@ function useRemedyFormat(): (remedy: string) => string {
 export const useHealth = () => useRpc('node_health', {}, { fresh: { everyMs: POLL_MS } });
 
 export function NodeWarnings() {
-  const { data } = useHealth();
+  const health = useHealth();
+  const { data, error } = health;
   const isTestnet = useTestnet().data !== undefined;
   const formatRemedy = useRemedyFormat();
 
@@ -37,6 +40,7 @@ export function NodeWarnings() {
 
   return (
     <>
+      {error !== null && <Lacking what={messages.unknown.warnings} requests={[health]} />}
       {data?.sync.state === 'catching-up' && (
         <p className="notice">
           {toSentence(data.sync.detail)} {data.sync.remedy !== null && formatRemedy(data.sync.remedy)}

@@ -89,8 +89,9 @@ export const ledger = {
   refusedState: 'refused',
   confirmations: (blocks: string) => many(blocks, 'confirmation'),
   notExecuted: 'No receipts available: this node did not execute this block.',
-  cleared: (step: string, rule: string, energy: string, wholesale: string, temperature: string) =>
-    `Step ${step} cleared ${rule}: ${energy} traded between members, wholesale ${wholesale}, ${temperature}.`,
+  cleared: (step: string, negotiated: string, matched: string, rule: string) =>
+    `Step ${step} cleared: ${negotiated} negotiated, and ${matched} traded ${rule}.`,
+  observed: (wholesale: string, temperature: string) => `Wholesale ${wholesale}, ${temperature}.`,
   settled: (step: string, energy: string) => `Step ${step} was settled: ${energy} traded with the grid.`,
   rules: {
     kda: 'in a double auction with one price per neighbourhood (kda)',

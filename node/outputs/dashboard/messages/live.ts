@@ -14,6 +14,8 @@ export const live = {
   home: 'Home',
   side: (side: number, nodes: string) => `Side ${side} of the split: ${many(nodes, 'node')}`,
   tradesOf: (step: string) => `Trades, step ${step}`,
+  stepTrades: "this step's trades",
+  someSteps: 'some of the steps',
   price: 'Price',
   priceNow: 'Current price (predicted)',
   priceNext: 'Next price (predicted)',

@@ -67,11 +67,13 @@ export const market = {
   gridPrices: (buy: string, sell: string) => `The grid charges about ${buy} and pays ${sell}.`,
   importLevy: (levy: string) => `${levy} on import`,
   exportLevy: (levy: string) => `${levy} on export`,
-  levies: (named: readonly string[]) =>
-    `This step has a levy of ${named.join(' and ')}. It applies to metered energy that is not shared, with or without an order.`,
+  levies: (named: readonly string[]) => `This step has a levy of ${named.join(' and ')}.`,
+  leviesUnknown: "This step's levies are not known.",
   noLevy: 'This step has no levy.',
   showBook: 'Show its book',
   command: 'In a terminal:',
+  notOpenYet: (step: number) =>
+    `Step ${step} is not open yet. The command below can submit an order shortly before it opens, and that order waits until then.`,
   noOpenStep: 'No step takes orders now.',
   send: (step: number | undefined) => (step === undefined ? 'Submit order' : `Submit order for step ${step}`),
   repeat: (step: number | undefined) => `Repeat order for step ${step}`,

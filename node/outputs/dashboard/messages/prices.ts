@@ -1,4 +1,5 @@
 /** Text of the prices page. */
+import { LEVY_BASES } from '../../../daemon/rpc/levy-text.ts';
 import { many } from './many.ts';
 
 export const prices = {
@@ -13,14 +14,14 @@ export const prices = {
   againstNow: 'Change from now',
   levy: 'Import levy',
   exportLevy: 'Export levy',
+  levies: 'the levies',
+  forecast: 'the forecast',
   sum: 'Sum',
   withLevy: 'With the levy',
-  plusLevy: (levy: string) => `+ ${levy} levy on energy from the grid`,
-  exportLevyOf: (levy: string) => `${levy} levy on energy sent to the grid`,
-  levyCaption:
-    "The regulator's import levy is paid on energy from the grid, and is not part of the other lines.",
-  rankedBySum:
-    "Ranked by the sum of the predicted price and the regulator's announced import levy, which is paid on energy from the grid.",
+  plusLevy: (levy: string) => `+ ${levy} levy on ${LEVY_BASES.import}`,
+  exportLevyOf: (levy: string) => `${levy} levy on ${LEVY_BASES.export}`,
+  levyCaption: 'Only the line "With the levy" includes the import levy.',
+  rankedBySum: "Ranked by the sum of the predicted price and the regulator's announced import levy.",
   noneLevied: 'None of these hours has an import levy.',
   history: 'Price history and forecast',
   historyCaption: 'The band shows the mean historical error at each forecast horizon.',

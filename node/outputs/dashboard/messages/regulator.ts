@@ -39,11 +39,12 @@ export const regulator = {
   pending: (step: string, objective: string) => `From step ${step}: ${objective}`,
   incentives: 'Announced levies and rewards',
   incentivesHint:
-    'Levies apply to energy that is not shared, and the fund returns its surplus in equal shares. Rates are shown after their caps, and rewards are paid only as far as the fund can afford them.',
+    'The fund returns its surplus in equal shares. Rates are shown after their caps, and rewards are paid only as far as the fund can afford them.',
   noIncentives: 'None are announced for the coming steps.',
   settledIncentives: 'Levies and rewards of settled steps',
   noSettledIncentives: 'None applied in these steps.',
   aboutRates: 'About these rates',
+  fundPayments: 'Levies, rewards and refunds',
   inAllSteps: 'in all settled steps',
   period: 'Period',
   until: (time: string) => `to ${time}`,

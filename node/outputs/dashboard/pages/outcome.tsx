@@ -1,18 +1,21 @@
 /** Headline figures of the Live and Member pages: saving, shared energy, members worse off, and the day's energy. */
+
 import { type ReactNode, useState } from 'react';
 import { Link } from 'wouter';
 import type { FigureKey } from '../../../chain/accounting/figures.ts';
 import type { SharingOutcome } from '../../../daemon/rpc/schema/outcome.ts';
+import { LATE_READING_RULE } from '../../../daemon/rpc/statement-text.ts';
 import { nameFigure } from '../app/figures.ts';
 import { Notes } from '../app/notes.tsx';
 import { Await, Figure, Figures, Panel } from '../app/parts.tsx';
+import { UnknownFigure } from '../app/unknown.tsx';
 import { DayChart, isSeveralDays } from '../charts/day-chart.tsx';
 import { count, energy, money } from '../format.ts';
 import { messages } from '../messages.ts';
 import { useEnding } from '../rpc/ended.ts';
 import { useRpc } from '../rpc/queries.ts';
+import { WORSE_OFF_HREF } from './home-savings.tsx';
 import { useDay } from './use-day.ts';
-import { WORSE_OFF_HREF } from './worse-off.tsx';
 
 const text = messages.outcome;
 
@@ -79,7 +82,11 @@ export function OutcomeNotes({ children, ...subject }: Subject & { children?: Re
         {!hasRunSaving && standAloneNanoEur !== null && (
           <p>{text.basis(costText(costNanoEur), costText(standAloneNanoEur))}</p>
         )}
-        {estimatedReadings > 0 && <p>{text.estimated(count(estimatedReadings))}</p>}
+        {estimatedReadings > 0 && (
+          <p>
+            {text.estimated(count(estimatedReadings))} {LATE_READING_RULE}
+          </p>
+        )}
         {!hasEnded && community?.outcome.membersWorseOff && community.fundNanoEur !== null ? (
           <p>{text.lossCauses(money(community.fundNanoEur))}</p>
         ) : null}
@@ -97,18 +104,26 @@ const LEAST_SHOWN_NANO_EUR = 100_000;
 const formatLoss = (nanoEur: string): string =>
   Number(nanoEur) < LEAST_SHOWN_NANO_EUR ? `< ${money(String(LEAST_SHOWN_NANO_EUR))}` : money(nanoEur);
 
+const nameWorseOff = (isOfRun: boolean): string =>
+  nameFigure(isOfRun ? 'membersWorseOffWithStores' : 'meteredWorseOff');
+
 /** Of the whole community, by the saving that leads the page. */
 function WorseOff({ isOfRun }: { isOfRun: boolean }) {
-  const community = useOverview({}).data;
+  const overview = useOverview({});
   const ending = useEnding();
-  if (community === undefined) return null;
+  const community = overview.data;
+  if (community === undefined) {
+    // A light node never knows the other members.
+    if (overview.error?.code === 'LIGHT_DISABLED') return null;
+    return <UnknownFigure label={nameWorseOff(isOfRun)} requests={[overview]} />;
+  }
 
   const run = isOfRun ? ending?.run?.saving : null;
   const members = (run ?? community.outcome).membersWorseOff;
   const lossNanoEur = run ? String(-BigInt(run.leastSavingNanoEur)) : community.largestLossNanoEur;
   if (members === null || lossNanoEur === null) return null;
 
-  const label = nameFigure(run ? 'membersWorseOffWithStores' : 'meteredWorseOff');
+  const label = nameWorseOff(isOfRun);
   const isListed = Boolean(ending?.run?.worseOff?.length);
   return (
     <Figure

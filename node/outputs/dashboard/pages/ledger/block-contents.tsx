@@ -49,22 +49,25 @@ function Transactions({ block }: { block: Block }) {
 /** A block can clear one step and settle an earlier one. Each has its own trades. */
 function StepCaptions({ receipts: { clearings, settlements, trades } }: { receipts: Receipts }) {
   const settledSteps = [...new Set(settlements.map(({ step }) => step))];
-  const sumGridWh = (settled: number) =>
-    sumBy(trades, ({ step, kind, energyWh }) =>
-      step === settled && kind.startsWith('GRID_') ? energyWh : 0,
+  const formatTraded = (step: number, ...kinds: Receipts['trades'][number]['kind'][]) =>
+    energy(
+      sumBy(trades, (trade) => (trade.step === step && kinds.includes(trade.kind) ? trade.energyWh : 0)),
     );
 
   return (
     <>
       {settledSteps.map((step) => (
-        <p key={step}>{text.settled(count(step), energy(sumGridWh(step)))}</p>
+        <p key={step}>{text.settled(count(step), formatTraded(step, 'GRID_BUY', 'GRID_SELL'))}</p>
       ))}
       {clearings.map((clearing) => (
         <p key={clearing.step}>
           {text.cleared(
             count(clearing.step),
+            formatTraded(clearing.step, 'P2P'),
+            formatTraded(clearing.step, 'AUCTION'),
             text.rules[clearing.rule],
-            energy(clearing.tradedWh),
+          )}{' '}
+          {text.observed(
             wholesalePrice(clearing.wholesaleMicroEurPerKwh),
             temperature(clearing.temperatureCentiC),
           )}{' '}

@@ -1,9 +1,7 @@
 /** From a node's answers to the page of a block, rendered without a browser. */
-import { QueryClient, QueryClientProvider } from '@tanstack/react-query';
 import { createElement } from 'react';
-import { renderToStaticMarkup } from 'react-dom/server';
 import { expect, it, vi } from 'vitest';
-import { Router } from 'wouter';
+import { renderMarkup } from '../../testing/render.ts';
 import { BlockDetail } from './block-detail.tsx';
 
 vi.stubGlobal('location', { origin: 'http://127.0.0.1:8000' });
@@ -13,17 +11,7 @@ const HASH = '0a'.repeat(32);
 /** `answers` has the results by method. */
 function render(answer, answers = {}) {
   const all = { 'page of a block': answer, chain_getInfo: { height: 50 }, chain_getReorgs: [], ...answers };
-  const client = new QueryClient();
-  const detail = createElement(QueryClientProvider, { client }, createElement(BlockDetail, { id: HASH }));
-  const page = createElement(Router, { ssrPath: '/' }, detail);
-
-  // Each pass registers the queries of what the answers before it have brought to the page.
-  for (let pass = 0; pass < 2; pass++) {
-    renderToStaticMarkup(page);
-    for (const { queryKey } of client.getQueryCache().getAll())
-      client.setQueryData(queryKey, all[queryKey[1]]);
-  }
-  return renderToStaticMarkup(page).replaceAll('&#x27;', "'");
+  return renderMarkup(createElement(BlockDetail, { id: HASH }), all);
 }
 
 function renderBlock(height, mainChain) {

@@ -74,13 +74,14 @@ function explainSender(query: string): string | undefined {
 /** Opens what the node's search does not know, such as a block that only other nodes of the testnet have, or had. */
 function NoMatch({ query, notes }: { query: string; notes: string }) {
   const prefix = parseIdPrefix(query);
-  const registrations = useRpc('regulator_listRegistrations', {}, { enabled: prefix !== null }).data?.items;
-  const isRegistration = prefix !== null && registrations?.some(({ id }) => id.startsWith(prefix));
+  const registrations = useRpc('regulator_listRegistrations', {}, { enabled: prefix !== null });
+  const isRegistration = prefix !== null && registrations.data?.items.some(({ id }) => id.startsWith(prefix));
   const named = isRegistration ? '/regulator' : locateName(query);
-  const testnet = useTestnet().data;
+  const { data: testnet, isLoading } = useTestnet();
   const hash = testnet && completeHash(testnet, query);
   if (named !== undefined) return <Redirect to={named} replace />;
   if (hash !== undefined) return <Redirect to={ledgerHref('block', hash)} replace />;
+  if (isLoading || registrations.isLoading) return <p className="quiet">{messages.app.loading}</p>;
 
   return (
     <p className="notice" role="alert">

@@ -2,18 +2,18 @@
 
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { nameFigure } from '../../app/figures.ts';
-import { LeviedPrice } from '../../app/levied-price.tsx';
 import { Await, Figure, Figures, Panel, StepChoice } from '../../app/parts.tsx';
 import { RangeHeading } from '../../app/range.tsx';
+import { UnknownFigure } from '../../app/unknown.tsx';
 import { stepOf, usePageQuery } from '../../app/urls.ts';
-import { calendar, energy, money, price, share, wholesalePrice } from '../../format.ts';
+import { energy, money, share } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { useEnding, useOpeningStep } from '../../rpc/ended.ts';
-import { useAnnouncedLevies } from '../../rpc/levies.ts';
 import { useRpc } from '../../rpc/queries.ts';
+import { WorseOffHomes } from '../home-savings.tsx';
 import { DayPanel, OutcomeFigures, OutcomeNotes } from '../outcome.tsx';
-import { WorseOffHomes } from '../worse-off.tsx';
 import { AllFigures } from './all-figures.tsx';
+import { CurrentLevyNote, CurrentPrices } from './current-prices.tsx';
 import { EnergyFlows } from './energy-flows.tsx';
 import { NewestTrades } from './newest-trades.tsx';
 import { NodesAtWork } from './nodes-at-work.tsx';
@@ -81,14 +81,17 @@ function KeyFigures({ kpis }: { kpis: Kpis }) {
   const hasEnded = useEnding() !== undefined;
   const hasSettled = kpis.settledSteps > 0;
   const toStep = newestSettledStep(kpis) ?? 0;
-  const read = useRpc('community_getKpis', { toStep }, { enabled: hasSettled }).data;
-  const settled = hasSettled ? read : undefined;
+  const read = useRpc('community_getKpis', { toStep }, { enabled: hasSettled });
+  const settled = hasSettled ? read.data : undefined;
   const { residualNanoEur } = kpis.balances;
   const isSound = residualNanoEur === '0' && kpis.residualWh === 0;
   return (
     <>
       <Figures source={kpis.asOf}>
-        {!hasEnded && <Prices />}
+        {!hasEnded && <CurrentPrices />}
+        {hasSettled && settled === undefined && (
+          <UnknownFigure label={nameFigure('boughtGridWh')} requests={[read]} />
+        )}
         {settled !== undefined && (
           <Figure
             label={nameFigure('boughtGridWh')}
@@ -103,40 +106,9 @@ function KeyFigures({ kpis }: { kpis: Kpis }) {
           bad={!isSound}
         />
       </Figures>
+      {!hasEnded && <CurrentLevyNote />}
       <OutcomeNotes>{settled !== undefined && <p>{sharedSum(settled)}</p>}</OutcomeNotes>
       {settled !== undefined && <AllFigures figures={settled.figures} />}
-    </>
-  );
-}
-
-/** The chain's predicted prices with their levies, or the reference price until there is a prediction. */
-function Prices() {
-  const step = useRpc('market_getStep', {});
-  const forecast = useRpc('price_getForecast', {}, { fresh: 'step' });
-  const levies = useAnnouncedLevies();
-  const wholesale = step.data?.wholesaleMicroEurPerKwh ?? null;
-  const points = forecast.data?.points ?? [];
-  const now = points.find((point) => point.step === step.data?.step);
-  const next = points.find((point) => point.step === (now?.step ?? -1) + 1);
-  if (now === undefined || next === undefined) {
-    const levy = step.data && levies?.get(step.data.step);
-    const value = <LeviedPrice price={wholesalePrice(wholesale)} levies={levy} />;
-    return <Figure label={text.wholesale} value={value} hint={text.wholesaleHint} />;
-  }
-  return (
-    <>
-      <Figure
-        label={text.priceNow}
-        value={<LeviedPrice price={price(now.priceMicroEurPerKwh)} levies={levies?.get(now.step)} />}
-        hint={wholesale === null ? calendar(now.calendarMs) : text.wholesaleNow(wholesalePrice(wholesale))}
-        href={`/prices?explain=${now.step}`}
-      />
-      <Figure
-        label={text.priceNext}
-        value={<LeviedPrice price={price(next.priceMicroEurPerKwh)} levies={levies?.get(next.step)} />}
-        hint={calendar(next.calendarMs)}
-        href={`/prices?explain=${next.step}`}
-      />
     </>
   );
 }

@@ -1,9 +1,11 @@
 /** The members on a ring, with the newest block's miner and the current trades. A testnet's faults are marked. */
+
 import { Link } from 'wouter';
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { COLOURS } from '../../../charts/palette.ts';
 import { useDisplayName, useShortName } from '../../app/names.ts';
 import { Await } from '../../app/parts.tsx';
+import { Lacking } from '../../app/unknown.tsx';
 import { Legend } from '../../charts/legend.tsx';
 import { count } from '../../format.ts';
 import { messages } from '../../messages.ts';
@@ -63,7 +65,7 @@ function Ring({ members, step }: { members: readonly Member[]; step: Result<'mar
   const ids = members.flatMap(({ id, status, miner }) =>
     ['left', 'expelled'].includes(status) && !miner ? [] : id,
   );
-  const trades = useTrades(step).data ?? [];
+  const trades = useTrades(step);
   const peers = useRpc('net_peers', {}, { fresh: 'step' }).data;
   const hasEnded = useEnding() !== undefined;
   const displayName = useDisplayName();
@@ -80,7 +82,7 @@ function Ring({ members, step }: { members: readonly Member[]; step: Result<'mar
       return [id, `${RADIUS * Math.sin(angle)},${-RADIUS * Math.cos(angle)}`];
     }),
   );
-  const local = trades.filter(({ seller, buyer }) => places.has(seller) && places.has(buyer));
+  const local = (trades.data ?? []).filter(({ seller, buyer }) => places.has(seller) && places.has(buyer));
 
   const groups = testnet?.groups ?? [];
   const sides = groups.map((group, i) => ({
@@ -95,6 +97,7 @@ function Ring({ members, step }: { members: readonly Member[]; step: Result<'mar
 
   return (
     <>
+      <Lacking what={text.stepTrades} requests={[trades]} />
       {/* biome-ignore lint/a11y/useSemanticElements: no HTML element can stand for a drawing that holds links */}
       <svg className="ring" viewBox="-120 -120 240 240" role="group" aria-label={text.nodes}>
         {local.map(({ id, kind, seller, buyer }) => (

@@ -1,7 +1,9 @@
 /** Timeline of the steps in progress, with their windows and the current market clock. */
+
 import { useQueries } from '@tanstack/react-query';
 import { Link } from 'wouter';
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
+import { Lacking } from '../../app/unknown.tsx';
 import { Legend } from '../../charts/legend.tsx';
 import { calendar, count, duration } from '../../format.ts';
 import { messages } from '../../messages.ts';
@@ -23,6 +25,7 @@ export function StepPhases({ delivering, marketClockMs }: { delivering: number; 
   const untilMs = Math.max(...steps.map(({ readingsUntilMs }) => readingsUntilMs));
   return (
     <>
+      <Lacking what={text.someSteps} requests={reads} />
       <ul className="phases">
         {steps.map((step) => (
           <li key={step.step} className={`phase ${step.phase}`}>

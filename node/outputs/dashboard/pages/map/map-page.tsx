@@ -4,6 +4,7 @@ import { useMemo } from 'react';
 import { hasHousehold } from '../../../../chain/protocol/households.ts';
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { AccountLink, Await, Panel, StepChoice, Table } from '../../app/parts.tsx';
+import { Lacking } from '../../app/unknown.tsx';
 import { setQuery, stepOf, usePageQuery } from '../../app/urls.ts';
 import { power } from '../../format.ts';
 import { messages } from '../../messages.ts';
@@ -64,6 +65,7 @@ function Neighbourhoods(given: { members: readonly Member[]; step: Result<'marke
   return (
     <div className="grid">
       <Panel title={text.picture} tall>
+        <Lacking what={messages.live.stepTrades} requests={[trades]} />
         <CommunityMap
           members={members}
           zones={zones}

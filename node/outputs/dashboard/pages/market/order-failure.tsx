@@ -11,7 +11,7 @@ import { hasTerms, type Order } from './submission.ts';
 const text = messages.market;
 
 /** The refusals that the member's other orders of the step can cause. */
-const CROWDED_CODES = ['ORDER_BOTH_SIDES', 'ORDER_CREDIT', 'ORDER_ENERGY', 'TX_OVER_QUOTA'];
+const CROWDED_CODES = ['ORDER_BOTH_SIDES', 'ORDER_CREDIT', 'ORDER_ENERGY'];
 const GONE_STATES = ['cancelled', 'dropped', 'expired'];
 
 interface FailureProps {
@@ -54,6 +54,8 @@ function useIsOver({ order, failure, isOpen }: FailureProps): boolean {
   const isInSync = health.isFetchedAfterMount && health.data?.sync?.state === 'in-sync';
 
   if (CROWDED_CODES.includes(code)) return hasMadeRoom || !isOpen;
+  // Cancelling an order does not free its place in the quota.
+  if (code === 'TX_OVER_QUOTA') return !isOpen;
   if (code === 'TX_SUSPENDED') return isLifted || !isOpen;
   if (code === 'NODE_NOT_IN_SYNC') return isInSync;
   // `UnansweredOrder` takes over.

@@ -1,6 +1,5 @@
 /** Order form for this node's member. It always sends the step that it names. */
 import { useRef, useState } from 'react';
-import { Link } from 'wouter';
 import { useSearch } from 'wouter/use-browser-location';
 import { warnOfLoss } from '../../../../daemon/rpc/limit-warning.ts';
 import { Notice } from '../../app/parts.tsx';
@@ -12,10 +11,10 @@ import { NumberField } from '../../forms/fields.tsx';
 import { readNumber, writeNumber } from '../../forms/read-number.ts';
 import { handleSubmit, useSubmission } from '../../forms/submission.ts';
 import { messages } from '../../messages.ts';
-import { useAnnouncedLevies } from '../../rpc/levies.ts';
 import { chooseOrderStep, type OpenStep } from './open-steps.ts';
 import { OrderFailure, UnansweredOrder } from './order-failure.tsx';
 import { nameStep, OrderResult, warnOfUnit } from './order-result.tsx';
+import { OrderTarget } from './order-target.tsx';
 import { hasTerms, isStepRefusal, listUnanswered, type Order, sendOrder, type Terms } from './submission.ts';
 
 const text = messages.market;
@@ -51,35 +50,6 @@ function readTerms(draft: Draft): Terms | undefined {
 }
 
 const findLoss = ({ terms, target }: Order) => warnOfLoss(terms, target.tariff, { price, money });
-
-function StepLevies({ step }: { step: number }) {
-  const levies = useAnnouncedLevies();
-  if (levies === undefined) return null;
-
-  const { importLevyMicroEurPerKwh: onImport = 0, exportLevyMicroEurPerKwh: onExport = 0 } =
-    levies.get(step) ?? {};
-  const named = [
-    onImport > 0 && text.importLevy(price(onImport)),
-    onExport > 0 && text.exportLevy(price(onExport)),
-  ].filter((levy) => levy !== false);
-  return named.length === 0 ? text.noLevy : text.levies(named);
-}
-
-function Target({ target, shown }: { target: OpenStep | undefined; shown: number }) {
-  if (target === undefined) return <p>{text.noOpenStep}</p>;
-
-  const { step, tariff } = target;
-  return (
-    <p className="order-step">
-      <strong>{text.orderFor(nameStep(target))}</strong>{' '}
-      {step !== shown && <Link href={`/market?step=${step}`}>{text.showBook}</Link>}
-      <small>
-        {text.gridPrices(price(tariff.buyMicroEurPerKwh), price(tariff.sellMicroEurPerKwh))}{' '}
-        <StepLevies step={step} />
-      </small>
-    </p>
-  );
-}
 
 function Fields({ draft, onChange }: { draft: Draft; onChange: (next: Draft) => void }) {
   return (
@@ -205,7 +175,7 @@ export function OrderForm({ open, shown }: { open: readonly OpenStep[]; shown: n
 
   return (
     <form className="form order-form" onSubmit={handleSubmit(() => order && !isLocked && send(order))}>
-      <Target target={isSending ? attempt?.terms.target : target} shown={shown} />
+      <OrderTarget target={isSending ? attempt?.terms.target : target} shown={shown} />
       <Fields
         draft={draft}
         onChange={(next) => {

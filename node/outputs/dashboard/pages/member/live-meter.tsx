@@ -1,7 +1,9 @@
 /** Live readings of the member's meter, as its node receives them. */
+
 import { memo, useDeferredValue, useMemo } from 'react';
 import { COLOURS } from '../../../charts/palette.ts';
 import { Await, Figure } from '../../app/parts.tsx';
+import { Lacking } from '../../app/unknown.tsx';
 import { POWER_AXIS, TIME_AXIS } from '../../charts/axis.ts';
 import { Chart } from '../../charts/chart.tsx';
 import { Lines, traceRows } from '../../charts/lines.tsx';
@@ -49,6 +51,7 @@ function Curve({ meterId, stored }: { meterId: string; stored: Reading | null })
   // Power is a momentary value, unlike the registers. A meter that has missed a whole step no longer has one.
   const isOld =
     info !== undefined && latest.atMs < info.calendar.startMs + (info.step - 1) * info.calendar.stepMs;
+  const describeTime = latest.powerW === null ? text.notSent : text.readAt;
 
   return (
     <>
@@ -56,20 +59,25 @@ function Curve({ meterId, stored }: { meterId: string; stored: Reading | null })
         <Figure
           label={text.powerNow}
           value={isOld ? '–' : <output data-reading={latest.sequence}>{power(latest.powerW)}</output>}
-          hint={(isOld ? text.silentSince : text.readAt)(calendar(latest.atMs))}
+          hint={(isOld ? text.silentSince : describeTime)(calendar(latest.atMs))}
           bad={isOld}
         />
-        <Figure label={text.sun} value={latest.pvW === null || isOld ? '–' : power(latest.pvW)} />
+        <Figure label={text.sun} value={isOld ? '–' : power(latest.pvW)} />
         <Figure label={text.imported} value={energy(latest.importWh)} />
         <Figure label={text.exported} value={energy(latest.exportWh)} />
       </dl>
       <p className="quiet">{text.meterOwn}</p>
-      {readings.length < 2 ? <p className="quiet">{text.curveLater}</p> : <PowerCurve readings={readings} />}
+      <Lacking what={text.earlierReadings} requests={[past]} />
+      <PowerCurve readings={readings} />
     </>
   );
 }
 
 const PowerCurve = memo(({ readings }: { readings: readonly Reading[] }) => {
+  if (readings.length < 2) return <p className="quiet">{text.curveLater}</p>;
+  if (readings.every(({ powerW, pvW }) => powerW === null && pvW === null))
+    return <p className="quiet">{text.noPower}</p>;
+
   const curve = traceRows(readings, ({ atMs }) => atMs);
 
   return (

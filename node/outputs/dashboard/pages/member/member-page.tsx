@@ -14,16 +14,16 @@ import { messages } from '../../messages.ts';
 import { useEnding } from '../../rpc/ended.ts';
 import { useMembers } from '../../rpc/members.ts';
 import { useRpc } from '../../rpc/queries.ts';
+import { OwnSaving } from '../home-savings.tsx';
 import { Fields } from '../ledger/fields.tsx';
 import { DayPanel, OutcomeFigures, OutcomeNotes } from '../outcome.tsx';
-import { WorseOffHomes } from '../worse-off.tsx';
 import { Decisions } from './decisions.tsx';
 import { LiveMeter } from './live-meter.tsx';
 import { Registration } from './registration.tsx';
 import { Settled } from './settled.tsx';
 import { BonusNote, Standing } from './standing.tsx';
 import { Statement } from './statement.tsx';
-import { Status } from './status.tsx';
+import { LateReadings, Status } from './status.tsx';
 
 const text = messages.member;
 
@@ -61,7 +61,11 @@ export default function MemberPage() {
         />
         {id !== null && <Link href={transactionsHref(id)}>{messages.ledger.transactions}</Link>}
       </p>
-      {id !== null && <OneMember id={id} isOwn={id === own} />}
+      <Await query={node}>
+        {() =>
+          id === null ? <Await query={members}>{() => null}</Await> : <OneMember id={id} isOwn={id === own} />
+        }
+      </Await>
       {node.data !== undefined && own === null && !hasEnded && (
         <Panel title={text.register} wide>
           <Registration />
@@ -91,16 +95,19 @@ function OneMember({ id, isOwn }: { id: string; isOwn: boolean }) {
             />
             <Figure
               label={text.meter}
-              value={`${energy(data.importWh)} / ${energy(data.exportWh)}`}
-              hint={text.meterHint}
+              value={
+                data.lastReadingMs === null ? '–' : `${energy(data.importWh)} / ${energy(data.exportWh)}`
+              }
+              hint={data.lastReadingMs === null ? text.meterUnread : text.meterHint}
             />
             <Standing member={data} />
           </Figures>
+          <LateReadings id={id} />
           <OutcomeNotes member={id}>
             <BonusNote member={data} />
           </OutcomeNotes>
           <div className="grid">
-            <WorseOffHomes member={data.id} />
+            <OwnSaving member={data.id} />
             <DayPanel member={id} />
             <Panel title={text.household} wide>
               <Status member={data} />

@@ -2,6 +2,8 @@
 
 import { Link } from 'wouter';
 import { isSharingKind, partyOf } from '../../../../chain/accounting/statement-kinds.ts';
+import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
+import { isLateReading, isMemberTrade, listStatementNotes } from '../../../../daemon/rpc/statement-text.ts';
 import { AccountLink, Await, Figure, Figures, HashLink, Table } from '../../app/parts.tsx';
 import { useRange } from '../../app/range.tsx';
 import { ledgerHref, setQuery, settlementHref, stepOf, usePageQuery } from '../../app/urls.ts';
@@ -32,6 +34,32 @@ function ShownSteps(given: { id: string; fromStep: number; toStep: number; isLin
       )}
       <Link href={`/billing?id=${id}`}>{text.monthly}</Link>
     </p>
+  );
+}
+
+type Given = Result<'prosumer_getStatement'>;
+
+function describeLine({ kind, step }: Given['lines'][number], readings: Given['readings']): string {
+  const isLate =
+    kind.startsWith('aggregator-') &&
+    readings.some((reading) => reading.step === step && isLateReading(reading));
+  return isLate ? text.lateReading(text.lineKinds[kind]) : text.lineKinds[kind];
+}
+
+function Evidence({ id, row }: { id: string; row: Given['lines'][number] }) {
+  return (
+    <>
+      {isSharingKind(row.kind) ? (
+        <Link href={settlementHref(row.step, id)} title={row.receiptId}>
+          <code>{row.receiptId.slice(0, 8)}</code>
+        </Link>
+      ) : row.posting ? null : (
+        <HashLink what={row.kind === 'deposit' ? 'tx' : 'trade'} hash={row.receiptId} />
+      )}{' '}
+      <Link href={ledgerHref('block', row.blockHash)}>
+        {isMemberTrade(row) ? text.clearedIn(count(row.blockHeight)) : count(row.blockHeight)}
+      </Link>
+    </>
   );
 }
 
@@ -67,7 +95,7 @@ export function Statement({ id }: { id: string }) {
             columns={[
               { title: messages.app.step, numeric: true, cell: ({ step }) => count(step) },
               { title: text.begin, cell: ({ calendarMs }) => calendar(calendarMs) },
-              { title: text.what, cell: ({ kind }) => text.lineKinds[kind] },
+              { title: text.what, cell: (row) => describeLine(row, data.readings) },
               { title: text.with, cell: (row) => <AccountLink account={partyOf(row)} /> },
               { title: messages.live.energy, unit: 'kWh', value: ({ energyWh }) => energyWh },
               { title: messages.market.price, unit: 'ct/kWh', value: (row) => row.priceMicroEurPerKwh },
@@ -76,21 +104,15 @@ export function Statement({ id }: { id: string }) {
               { title: text.amount, unit: '€', value: ({ amountNanoEur }) => amountNanoEur },
               {
                 title: text.evidence,
-                cell: (row) => (
-                  <>
-                    {isSharingKind(row.kind) ? (
-                      <Link href={settlementHref(row.step, id)} title={row.receiptId}>
-                        <code>{row.receiptId.slice(0, 8)}</code>
-                      </Link>
-                    ) : row.posting ? null : (
-                      <HashLink what={row.kind === 'deposit' ? 'tx' : 'trade'} hash={row.receiptId} />
-                    )}{' '}
-                    <Link href={ledgerHref('block', row.blockHash)}>{count(row.blockHeight)}</Link>
-                  </>
-                ),
+                cell: (row) => <Evidence id={id} row={row} />,
               },
             ]}
           />
+          {listStatementNotes(data).map((note) => (
+            <p key={note} className="quiet">
+              {note}
+            </p>
+          ))}
         </>
       )}
     </Await>

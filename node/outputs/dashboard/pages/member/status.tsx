@@ -1,5 +1,7 @@
 /** A household's membership, and how far its meter's readings reach. */
+
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
+import { explainLateReadings } from '../../../../daemon/rpc/statement-text.ts';
 import { calendar, count, energy } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { Fields } from '../ledger/fields.tsx';
@@ -29,4 +31,10 @@ export function Status({ member }: { member: Member }) {
       ]}
     />
   );
+}
+
+/** Says why the cost of the shown steps is high after a gap in the readings. */
+export function LateReadings({ id }: { id: string }) {
+  const note = explainLateReadings(useStatement(id).data?.readings ?? []);
+  return note !== null && <p className="quiet below">{note}</p>;
 }

@@ -1,6 +1,7 @@
 /** The cheapest coming steps compared with the current one, for scheduling appliances. A step's levy counts too. */
 
 import { Link } from 'wouter';
+import { LEVY_RULES } from '../../../../daemon/rpc/levy-text.ts';
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import type { Column } from '../../app/columns.ts';
 import { Await, Table } from '../../app/parts.tsx';
@@ -75,7 +76,7 @@ function Ranking(given: { points: readonly Point[]; now: Point | undefined; levi
       />
       {hasLevy && (
         <p className="quiet">
-          {text.rankedBySum} {!listsLevy && text.noneLevied}
+          {text.rankedBySum} {listsLevy ? LEVY_RULES.import : text.noneLevied}
         </p>
       )}
     </>

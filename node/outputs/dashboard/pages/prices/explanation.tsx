@@ -1,7 +1,9 @@
 /** One predicted price, factor by factor, from the newest reference price. */
+
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { LeviedPrice } from '../../app/levied-price.tsx';
 import { Await, HashLink, Table } from '../../app/parts.tsx';
+import { Lacking } from '../../app/unknown.tsx';
 import { setQuery, usePageQuery } from '../../app/urls.ts';
 import { calendar, factor, inWords, price, share } from '../../format.ts';
 import { messages } from '../../messages.ts';
@@ -38,7 +40,7 @@ export function Explanation({ member }: { member: Whose }) {
     { member, step: step === null ? undefined : Number(step) || 0 },
     { fresh: 'step' },
   );
-  const levies = useLevies(explained.data && { toStep: explained.data.step, steps: 1 });
+  const { levies, requests } = useLevies(explained.data && { toStep: explained.data.step, steps: 1 });
 
   if (step !== null && explained.error?.code === 'PREDICTION_NOT_FOUND') {
     return (
@@ -55,6 +57,7 @@ export function Explanation({ member }: { member: Whose }) {
     <Await query={explained}>
       {(data) => (
         <>
+          <Lacking what={text.levies} requests={requests} />
           <p data-arrival={step ?? undefined}>
             {text.explained(String(data.step), calendar(data.calendarMs))}{' '}
             <strong>{price(data.priceMicroEurPerKwh)}</strong> ({text.confidence} {share(data.confidenceBps)})

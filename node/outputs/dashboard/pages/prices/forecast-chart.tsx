@@ -1,9 +1,12 @@
 /** Past prices and their predictions, and the forecast with its measured error. */
+
 import { useQueries } from '@tanstack/react-query';
+import { explainLevies } from '../../../../daemon/rpc/levy-text.ts';
 import { COLOURS } from '../../../charts/palette.ts';
 import type { Band, Series } from '../../../charts/spec.ts';
 import { Await } from '../../app/parts.tsx';
 import type { Range } from '../../app/range.tsx';
+import { Lacking } from '../../app/unknown.tsx';
 import { PRICE_AXIS, rangeAxis } from '../../charts/axis.ts';
 import { Chart } from '../../charts/chart.tsx';
 import { Lines, traceRows } from '../../charts/lines.tsx';
@@ -31,7 +34,7 @@ export function ForecastChart({ member, range }: { member: Whose; range: Range }
 
   const history = useRpc('price_getHistory', { member, toStep, limit: length }, { fresh: 'step' });
   const forecast = useRpc('price_getForecast', { member }, { fresh: 'step' });
-  const levies = useLevies({ toStep, steps: length });
+  const { levies, requests } = useLevies({ toStep, steps: length });
   const settled = history.data?.items[0]?.step;
   const first = forecast.data?.points[0]?.step;
   // Steps between the last settled one and the forecast are covered by earlier predictions.
@@ -65,13 +68,17 @@ export function ForecastChart({ member, range }: { member: Whose; range: Range }
           confidenceBps: point.confidenceBps,
         }));
         return (
-          <Picture
-            past={past}
-            next={hasForecast ? next : []}
-            range={range}
-            levies={levies}
-            issuedStep={forecast.data?.issuedStep ?? null}
-          />
+          <>
+            <Lacking what={text.forecast} requests={hasForecast ? [forecast, ...open] : []} />
+            <Lacking what={text.levies} requests={requests} />
+            <Picture
+              past={past}
+              next={hasForecast ? next : []}
+              range={range}
+              levies={levies}
+              issuedStep={forecast.data?.issuedStep ?? null}
+            />
+          </>
         );
       }}
     </Await>
@@ -108,9 +115,10 @@ function Picture(given: {
 
   const bands: Band[] = [{ name: text.errorBand, colour: COLOURS.forecast, points: next.map(bandOf) }];
   const issued = past.find(({ step }) => step === issuedStep);
+  const rules = explainLevies(rows.map(({ step }) => levies.get(step)));
   return (
     <Chart
-      caption={hasLevy ? `${text.historyCaption} ${text.levyCaption}` : text.historyCaption}
+      caption={[text.historyCaption, ...(hasLevy ? [text.levyCaption] : []), ...rules].join(' ')}
       rows={rows}
       columns={[
         { title: messages.app.step, numeric: true, cell: ({ step }) => count(step) },

@@ -1,8 +1,10 @@
 /** Electricity prices, the chain's predictions, their accuracy and their explanation. */
-import { LeviedPrice } from '../../app/levied-price.tsx';
+
+import { LeviedPrice, LevyNote } from '../../app/levied-price.tsx';
 import { MemberChoice } from '../../app/member-choice.tsx';
 import { Await, Figure, Figures, Panel } from '../../app/parts.tsx';
 import { RangeHeading, useRange } from '../../app/range.tsx';
+import { Lacking } from '../../app/unknown.tsx';
 import { setQuery, usePageQuery } from '../../app/urls.ts';
 import { calendar, price, share } from '../../format.ts';
 import { messages } from '../../messages.ts';
@@ -56,26 +58,30 @@ export default function PricesPage() {
 
 function Now({ member }: { member: Whose }) {
   const current = useRpc('price_getCurrent', { member }, { fresh: 'step' });
-  const levies = useLevies(current.data && { toStep: current.data.settled.step, steps: 1 });
+  const { levies, requests } = useLevies(current.data && { toStep: current.data.settled.step, steps: 1 });
   return (
     <Await query={current}>
       {({ now, settled }) => (
-        <Figures source={explanationHref(now.step, member)}>
-          <Figure
-            label={text.now}
-            value={<LeviedPrice price={price(now.priceMicroEurPerKwh)} levies={levies.get(now.step)} />}
-            hint={`${messages.app.step} ${now.step}, ${calendar(now.calendarMs)}`}
-          />
-          <Figure label={text.confidence} value={share(now.confidenceBps)} hint={text.confidenceHint} />
-          <Figure
-            label={text.settled}
-            value={
-              <LeviedPrice price={price(settled.priceMicroEurPerKwh)} levies={levies.get(settled.step)} />
-            }
-            hint={`${messages.app.step} ${settled.step}`}
-            href={`/market?step=${settled.step}`}
-          />
-        </Figures>
+        <div>
+          <Lacking what={text.levies} requests={requests} />
+          <Figures source={explanationHref(now.step, member)}>
+            <Figure
+              label={text.now}
+              value={<LeviedPrice price={price(now.priceMicroEurPerKwh)} levies={levies.get(now.step)} />}
+              hint={`${messages.app.step} ${now.step}, ${calendar(now.calendarMs)}`}
+            />
+            <Figure label={text.confidence} value={share(now.confidenceBps)} hint={text.confidenceHint} />
+            <Figure
+              label={text.settled}
+              value={
+                <LeviedPrice price={price(settled.priceMicroEurPerKwh)} levies={levies.get(settled.step)} />
+              }
+              hint={`${messages.app.step} ${settled.step}`}
+              href={`/market?step=${settled.step}`}
+            />
+          </Figures>
+          <LevyNote steps={[levies.get(now.step), levies.get(settled.step)]} />
+        </div>
       )}
     </Await>
   );

@@ -1,4 +1,5 @@
 /** The levies and rewards of settled steps, and those announced for the coming ones. */
+import { explainLevies } from '../../../../daemon/rpc/levy-text.ts';
 import { Notes } from '../../app/notes.tsx';
 import { Await, Table } from '../../app/parts.tsx';
 import type { Range } from '../../app/range.tsx';
@@ -83,7 +84,7 @@ function RateTable({
         ]}
       />
       <Notes title={text.aboutRates}>
-        <p>{text.incentivesHint}</p>
+        <p>{[...explainLevies(periods), text.incentivesHint].join(' ')}</p>
       </Notes>
     </>
   );

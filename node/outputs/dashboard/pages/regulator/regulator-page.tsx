@@ -4,6 +4,7 @@ import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
 import { formatFigure, nameFigure } from '../../app/figures.ts';
 import { AccountLink, Await, Figure, Figures, Panel, Table } from '../../app/parts.tsx';
 import { RangeHeading, useRange } from '../../app/range.tsx';
+import { UnknownFigure } from '../../app/unknown.tsx';
 import { ledgerHref, POLICY_HREF } from '../../app/urls.ts';
 import { count, factor, money, price, share } from '../../format.ts';
 import { messages } from '../../messages.ts';
@@ -66,8 +67,11 @@ const FUND_PAYMENTS = [
 
 /** What the fund took and paid, under the schemes that were used. */
 function FundPayments() {
-  const { figures, asOf } = useRpc('community_getKpis', {}, { fresh: 'step' }).data ?? {};
-  if (!figures || !asOf) return null;
+  const kpis = useRpc('community_getKpis', {}, { fresh: 'step' });
+  if (kpis.data === undefined) return <UnknownFigure label={text.fundPayments} requests={[kpis]} />;
+
+  const { figures, asOf } = kpis.data;
+  if (!figures) return null;
 
   return FUND_PAYMENTS.filter((key) => figures[key] !== '0').map((key) => (
     <Figure
