@@ -3,7 +3,12 @@
 import { hashReference } from '../../node/chain/market/postings.ts';
 import { deriveRegistrant } from '../../node/chain/market/rules/joining.ts';
 import { openSteps } from '../../node/chain/market/windows.ts';
-import { AGGREGATOR, isSystemAccount, NETWORK_OPERATOR } from '../../node/chain/protocol/accounts.ts';
+import {
+  AGGREGATOR,
+  computeBalanceNanoEur,
+  isSystemAccount,
+  NETWORK_OPERATOR,
+} from '../../node/chain/protocol/accounts.ts';
 import { AUTHORITY_ROLES } from '../../node/chain/protocol/authority-types.ts';
 import { bodyRoot, createBody } from '../../node/chain/protocol/codec.ts';
 import { localeOf } from '../../node/chain/protocol/locale.ts';
@@ -42,7 +47,7 @@ export const accountsOf = (state: StateStore): number[] => [...state.accounts().
 
 export function balanceOf(state: StateStore, account: number): bigint {
   const totals = isSystemAccount(account) ? state.systemBalance(account) : state.account(account);
-  return totals.creditNanoEur - totals.debitNanoEur;
+  return computeBalanceNanoEur(totals);
 }
 
 const decree = (state: StateStore, step: number) => ({

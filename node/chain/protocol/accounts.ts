@@ -25,6 +25,11 @@ export function isSystemAccount(account: number): boolean {
   return account >= SYSTEM_ACCOUNT_BASE && account <= TREASURY;
 }
 
+/** An account's balance, which is negative while it owes. */
+export function computeBalanceNanoEur(totals: { creditNanoEur: bigint; debitNanoEur: bigint }): bigint {
+  return totals.creditNanoEur - totals.debitNanoEur;
+}
+
 /** `p-0007` for members, a word for system accounts. */
 export function accountName(account: number): string {
   return SYSTEM_NAMES[account] ?? `p-${String(account).padStart(4, '0')}`;

@@ -1,6 +1,7 @@
 /** Access to `State.extension` for `state-store.ts`, under the same rules for views. */
 
 import type { CompositeViewDU } from '@chainsafe/ssz';
+import { computeBalanceNanoEur } from './accounts.ts';
 import { Authorities, GENESIS_AUTHORITIES } from './authority-types.ts';
 import { type AnnouncedStep, IncentiveState } from './incentives.ts';
 import {
@@ -110,10 +111,9 @@ export function createExtensionMethods(view: StateView, known: KnownExtension): 
     },
     savingsNanoEur() {
       const savings = isExtended() ? view.extension.savings.getAllReadonlyValues() : [];
-      return Array.from({ length: view.members.length }, (_, member) => {
-        const { creditNanoEur, debitNanoEur } = savings[member] ?? Balance.defaultValue();
-        return creditNanoEur - debitNanoEur;
-      });
+      return Array.from({ length: view.members.length }, (_, member) =>
+        computeBalanceNanoEur(savings[member] ?? Balance.defaultValue()),
+      );
     },
     setSavingsNanoEur(savings) {
       view.extension.savings = StateExtension.fields.savings.toViewDU(

@@ -4,7 +4,14 @@ import { residualWh, type Totals } from '../../chain/accounting/digest.ts';
 import type { NodeFigures } from '../../chain/accounting/figures.ts';
 import { totalBalanceNanoEur } from '../../chain/market/ledger.ts';
 import { deliveryStartMs } from '../../chain/market/windows.ts';
-import { AGGREGATOR, accountName, FUND, NETWORK_OPERATOR, TREASURY } from '../../chain/protocol/accounts.ts';
+import {
+  AGGREGATOR,
+  accountName,
+  computeBalanceNanoEur,
+  FUND,
+  NETWORK_OPERATOR,
+  TREASURY,
+} from '../../chain/protocol/accounts.ts';
 import type { StateStore } from '../../chain/protocol/state-store.ts';
 import { BPS_ONE, floorDiv } from '../../chain/protocol/units.ts';
 import { usesSeedLabels } from '../../home/analytics/kpi/seed-labels.ts';
@@ -71,13 +78,8 @@ function computeCommunityPrice({ purchasedWh, paidNanoEur }: Totals): number | n
 }
 
 function readBalances(state: StateStore): Kpis['balances'] {
-  const system = (account: number) => {
-    const { creditNanoEur, debitNanoEur } = state.systemBalance(account);
-    return moneyToJson(creditNanoEur - debitNanoEur);
-  };
-  const members = state
-    .accounts()
-    .reduce((sum, account) => sum + account.creditNanoEur - account.debitNanoEur, 0n);
+  const system = (account: number) => moneyToJson(computeBalanceNanoEur(state.systemBalance(account)));
+  const members = state.accounts().reduce((sum, account) => sum + computeBalanceNanoEur(account), 0n);
 
   return {
     membersNanoEur: moneyToJson(members),

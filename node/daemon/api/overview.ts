@@ -1,7 +1,7 @@
 import type { StepOutcome } from '../../chain/accounting/step-outcome.ts';
 import { notStoredError } from '../../chain/core/light/proven-state.ts';
 import { calendarMs, stepsPerDay } from '../../chain/market/windows.ts';
-import { accountName, FUND } from '../../chain/protocol/accounts.ts';
+import { accountName, computeBalanceNanoEur, FUND } from '../../chain/protocol/accounts.ts';
 import { sum } from '../../platform/util/sums.ts';
 import { genesisOf, type NodeAccess } from '../access/node-access.ts';
 import type { Params, Result } from '../rpc/schema/methods.ts';
@@ -124,7 +124,7 @@ export async function getOverview(
   return {
     outcome,
     largestLossNanoEur: outcome.savingNanoEur === null ? null : String(findLargestLossNanoEur(sums, member)),
-    fundNanoEur: fund === null ? null : String(fund.creditNanoEur - fund.debitNanoEur),
+    fundNanoEur: fund === null ? null : String(computeBalanceNanoEur(fund)),
     day,
     asOf: view.asOf,
   };

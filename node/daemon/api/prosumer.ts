@@ -2,7 +2,12 @@
 
 import { findExpulsion } from '../../chain/market/rules/sanctions.ts';
 import { openSteps } from '../../chain/market/windows.ts';
-import { accountFromName, accountName, isSystemAccount } from '../../chain/protocol/accounts.ts';
+import {
+  accountFromName,
+  accountName,
+  computeBalanceNanoEur,
+  isSystemAccount,
+} from '../../chain/protocol/accounts.ts';
 import { STATUS } from '../../chain/protocol/membership.ts';
 import type { StateStore } from '../../chain/protocol/state-store.ts';
 import type { Genesis } from '../../chain/protocol/types.ts';
@@ -58,7 +63,7 @@ function describeProsumer({ genesis, state, openStep, miners }: TipContext, inde
     miner: miners.has(index),
     status: memberStatusOf(member, openStep),
     suspendedUntilStep: member.suspendedUntilStep,
-    balanceNanoEur: moneyToJson(account.creditNanoEur - account.debitNanoEur),
+    balanceNanoEur: moneyToJson(computeBalanceNanoEur(account)),
     reservedNanoEur: moneyToJson(state.reservedNanoEur(index)),
     creditLimitNanoEur: moneyToJson(member.creditLimitNanoEur),
     p2pSteps: account.p2pSteps,

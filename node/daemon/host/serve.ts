@@ -3,6 +3,7 @@
 import { existsSync, rmSync, unlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { readingWindow } from '../../chain/market/windows.ts';
+import { computeBalanceNanoEur } from '../../chain/protocol/accounts.ts';
 import { identifyFolder } from '../../inputs/config/folder-identity.ts';
 import { clearMark } from '../../inputs/config/folder-marks.ts';
 import { type RunningFile, readToken } from '../../inputs/config/running-file.ts';
@@ -255,7 +256,7 @@ function showFigures(access: NodeAccess): void {
   const latest = metering.store.latest(metering.meterId);
   const genesis = genesisOf(access);
   const state = tipState(access);
-  const { creditNanoEur, debitNanoEur } = state.account(config.member);
+  const balanceNanoEur = computeBalanceNanoEur(state.account(config.member));
   const { nextToSettle } = state.market();
 
   // The price is that of the next step to settle. A step after that was due, the node has lost the chain.
@@ -266,7 +267,7 @@ function showFigures(access: NodeAccess): void {
     exportWh: latest?.exportWh ?? null,
     priceMicroEurPerKwh: state.forecastPrice(nextToSettle, 0),
     priceUntilMs: calendarNow(genesis, dueMs + genesis.params.stepMs),
-    balanceNanoEur: creditNanoEur - debitNanoEur,
+    balanceNanoEur,
     currency: declaredLocale(access).currency,
     forecast: access.agent ? buildMemberForecast(genesis, access.agent, metering.nowMs()) : undefined,
   });

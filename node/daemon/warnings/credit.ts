@@ -1,5 +1,5 @@
 /** Warnings about debt near the credit limit. Open orders are left out: their reservations change with every step. */
-import { accountName } from '../../chain/protocol/accounts.ts';
+import { accountName, computeBalanceNanoEur } from '../../chain/protocol/accounts.ts';
 import { amountText, localeOf } from '../../chain/protocol/locale.ts';
 import { STATUS } from '../../chain/protocol/membership.ts';
 import type { StateStore } from '../../chain/protocol/state-store.ts';
@@ -12,8 +12,7 @@ type CreditState = Pick<StateStore, 'member' | 'memberCount' | 'account' | 'poli
 
 function checkCredit(state: CreditState, account: number) {
   const { status, creditLimitNanoEur: limitNanoEur } = state.member(account);
-  const { creditNanoEur, debitNanoEur } = state.account(account);
-  const debtNanoEur = debitNanoEur - creditNanoEur;
+  const debtNanoEur = -computeBalanceNanoEur(state.account(account));
   if (status !== STATUS.active || debtNanoEur <= 0n) return null;
   if (100n * debtNanoEur < LOW_PERCENT * limitNanoEur) return null;
 

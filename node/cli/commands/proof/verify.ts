@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { accountName, NOBODY } from '../../../chain/protocol/accounts.ts';
+import { accountName, computeBalanceNanoEur, NOBODY } from '../../../chain/protocol/accounts.ts';
 import { ACTION_KINDS } from '../../../chain/protocol/action-kinds.ts';
 import { kindOf } from '../../../chain/protocol/codec.ts';
 import { formatTerm, formatTradeKind } from '../../../chain/protocol/display-terms.ts';
@@ -91,7 +91,7 @@ export function factText(fact: ProvenFact, currency: string): string {
     case 'balance':
     case 'system-balance': {
       const { creditNanoEur, debitNanoEur } = fact.value;
-      return `balance of ${nameOf(fact.index)} after block ${fact.height}: ${withCurrency(creditNanoEur - debitNanoEur, currency)} (credit ${creditNanoEur}, debit ${debitNanoEur} nano${currency})`;
+      return `balance of ${nameOf(fact.index)} after block ${fact.height}: ${withCurrency(computeBalanceNanoEur(fact.value), currency)} (credit ${creditNanoEur}, debit ${debitNanoEur} nano${currency})`;
     }
     case 'policy': {
       const { objective, networkFeeBps, aggregatorFeeBps, tariff } = fact.value;

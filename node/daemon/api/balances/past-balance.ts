@@ -1,7 +1,7 @@
 /** `prosumer_getBalance`: a member's balance after any stored block, from the running totals. */
 
 import { notStoredError } from '../../../chain/core/light/proven-state.ts';
-import { accountName } from '../../../chain/protocol/accounts.ts';
+import { accountName, computeBalanceNanoEur } from '../../../chain/protocol/accounts.ts';
 import { genesisOf } from '../../access/node-access.ts';
 import { moneyToJson } from '../../rpc/codec.ts';
 import { notFound } from '../../rpc/errors.ts';
@@ -38,12 +38,12 @@ async function requireLaterLines({ access }: Queries, view: View, { member, heig
 /** A light node may lack the balance at its first block, so it subtracts the later lines from the proven balance. */
 async function deriveLightBalance(queries: Queries, view: View, asked: Asked): Promise<bigint> {
   const { member, height } = asked;
-  const { creditNanoEur, debitNanoEur } = view.state.account(member);
+  const balanceNanoEur = computeBalanceNanoEur(view.state.account(member));
   await requireLaterLines(queries, view, asked);
 
   const laterNanoEur =
     amountOf((await view.totals()).sums, member) - amountOf((await view.totals(height)).sums, member);
-  return creditNanoEur - debitNanoEur - laterNanoEur;
+  return balanceNanoEur - laterNanoEur;
 }
 
 async function readBalance(queries: Queries, view: View, asked: Asked): Promise<bigint> {

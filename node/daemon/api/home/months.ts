@@ -12,7 +12,7 @@ import {
 import { computeCharge, findInvoiced, isCleared, type Ledger } from '../../../chain/accounting/invoiced.ts';
 import { buildPostingLines, type Line } from '../../../chain/accounting/statement-lines.ts';
 import { calendarMs } from '../../../chain/market/windows.ts';
-import { accountName, FUND } from '../../../chain/protocol/accounts.ts';
+import { accountName, computeBalanceNanoEur, FUND } from '../../../chain/protocol/accounts.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
 import { stepsOfMonth } from '../../../inputs/tariffs/periods.ts';
 import { localDateAt } from '../../../platform/time/local-time.ts';
@@ -145,8 +145,7 @@ async function readAccount(
   spans: readonly MonthSpan[],
 ): Promise<HomeAccount> {
   const { view, member, sumsBefore } = subject;
-  const { creditNanoEur, debitNanoEur } = view.state.account(member);
-  const owed = debitNanoEur - creditNanoEur;
+  const owed = -computeBalanceNanoEur(view.state.account(member));
 
   const invoiced = spans.find((span) => isCleared(ledger, span));
   if (invoiced === undefined) return { openNanoEur: null, notInvoicedNanoEur: String(owed) };

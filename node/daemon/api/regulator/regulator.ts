@@ -1,7 +1,7 @@
 /** Handlers of `regulator_*`. */
 
 import { REGISTRATION_STEPS } from '../../../chain/market/rules/joining.ts';
-import { FUND } from '../../../chain/protocol/accounts.ts';
+import { computeBalanceNanoEur, FUND } from '../../../chain/protocol/accounts.ts';
 import { bodyRoot } from '../../../chain/protocol/codec.ts';
 import { HEATING_TYPES } from '../../../chain/protocol/households.ts';
 import type { Registration } from '../../../chain/protocol/state.ts';
@@ -73,7 +73,7 @@ export function regulatorHandlers(queries: Queries): HandlersOf<'regulator'> {
         ...describeEffectivePolicy(access, state.policy(), state.market().nextToClear),
         ...(nodePolicy && { nodePolicy }),
         ...(access.config.policyFile !== undefined && { hasPolicyFile: true as const }),
-        fundNanoEur: moneyToJson(fund.creditNanoEur - fund.debitNanoEur),
+        fundNanoEur: moneyToJson(computeBalanceNanoEur(fund)),
         regulatorThreshold,
         regulators: regulators.map((key) => key.toHex()),
         timeLockSteps: params.timeLockSteps,

@@ -3,6 +3,7 @@
 import type { HeaderNode } from '../../../chain/consensus/header-chain.ts';
 import type { Chain } from '../../../chain/core/chain.ts';
 import { calendarMs } from '../../../chain/market/windows.ts';
+import { computeBalanceNanoEur } from '../../../chain/protocol/accounts.ts';
 import { DEFAULT_LOCALE } from '../../../chain/protocol/locale.ts';
 import { dataFolder } from '../../../inputs/config/data-folder.ts';
 import { stepsOfMonth } from '../../../inputs/tariffs/periods.ts';
@@ -257,9 +258,8 @@ async function getActivity(
   const finals = isLast ? loadFinalSavings(queries, params) : {};
 
   const items = (await page.items()).map((item, i) => {
-    const { creditNanoEur, debitNanoEur } = state.account(members[i]!);
+    const balanceNanoEur = moneyToJson(computeBalanceNanoEur(state.account(members[i]!)));
     const laterNanoEur = moneyToJson(laterOf(members[i]!));
-    const balanceNanoEur = moneyToJson(creditNanoEur - debitNanoEur);
     return { ...item, laterNanoEur, balanceNanoEur, final: finals[item.member] };
   });
 

@@ -1,7 +1,7 @@
 /** The statement of a light node's member for the steps whose blocks it has pruned: one record per step. */
 
 import type { StepOutcome } from '../../../chain/accounting/step-outcome.ts';
-import { FUND } from '../../../chain/protocol/accounts.ts';
+import { computeBalanceNanoEur, FUND } from '../../../chain/protocol/accounts.ts';
 import type { Result } from '../../rpc/schema/methods.ts';
 import { findFirstKeptStep, putKeptRecord, readKeptRecord } from '../../store/light/kept-records.ts';
 import { amountOf } from '../history/sums.ts';
@@ -63,9 +63,9 @@ export async function splitBalance(
 ): Promise<{ earlier: bigint; later: bigint }> {
   const { origin, sums } = await view.totals();
   const summed = amountOf(sums, member);
-  const { creditNanoEur, debitNanoEur } = view.state.account(member);
+  const balanceNanoEur = computeBalanceNanoEur(view.state.account(member));
   // A light node that began at a checkpoint lacks the balance there, and derives it from the proven one.
-  const carried = queries.access.store.isLight && origin > 0 ? creditNanoEur - debitNanoEur - summed : 0n;
+  const carried = queries.access.store.isLight && origin > 0 ? balanceNanoEur - summed : 0n;
 
   const earlier =
     step < view.base.firstStep

@@ -2,7 +2,7 @@
 
 import { buildStatement } from '../../../chain/accounting/statement.ts';
 import type { StepOutcome } from '../../../chain/accounting/step-outcome.ts';
-import { accountName } from '../../../chain/protocol/accounts.ts';
+import { accountName, computeBalanceNanoEur } from '../../../chain/protocol/accounts.ts';
 import { declaredLocale } from '../../access/locale.ts';
 import { moneyToJson } from '../../rpc/codec.ts';
 import { limitExceeded } from '../../rpc/errors.ts';
@@ -43,8 +43,7 @@ export async function readStatement(
     maxLines,
   });
 
-  const { creditNanoEur, debitNanoEur } = view.state.account(member);
-  const balance = creditNanoEur - debitNanoEur;
+  const balance = computeBalanceNanoEur(view.state.account(member));
   const { earlier } = await splitBalance(queries, view, member, fromStep);
   const { later } = await splitBalance(queries, view, member, toStep + 1);
 

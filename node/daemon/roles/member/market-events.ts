@@ -5,7 +5,7 @@ import type { Core } from '../../../chain/core/node.ts';
 import { expectedIncentives } from '../../../chain/market/incentives.ts';
 import { establishReportedValues, forecastReference } from '../../../chain/market/observations.ts';
 import { openSteps } from '../../../chain/market/windows.ts';
-import { AGGREGATOR } from '../../../chain/protocol/accounts.ts';
+import { AGGREGATOR, computeBalanceNanoEur } from '../../../chain/protocol/accounts.ts';
 import { kindOf, payloadOf } from '../../../chain/protocol/codec.ts';
 import { STATUS } from '../../../chain/protocol/membership.ts';
 import type { Receipts } from '../../../chain/protocol/receipts.ts';
@@ -89,8 +89,7 @@ function contractsOf(block: { transactions: readonly Transaction[] }, account: n
 
 /** A member's balance plus its credit limit. */
 export function sumCreditNanoEur(state: Pick<StateStore, 'account' | 'member'>, account: number): bigint {
-  const { creditNanoEur, debitNanoEur } = state.account(account);
-  return creditNanoEur - debitNanoEur + state.member(account).creditLimitNanoEur;
+  return computeBalanceNanoEur(state.account(account)) + state.member(account).creditLimitNanoEur;
 }
 
 /** Registered homes by account; null: not active. */

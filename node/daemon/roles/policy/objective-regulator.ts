@@ -11,7 +11,7 @@ import {
 import { OBJECTIVES } from '../../../chain/market/regulator.ts';
 import { sharingTerms } from '../../../chain/market/sharing/terms.ts';
 import { calendarMs, openSteps, stepsPerDay } from '../../../chain/market/windows.ts';
-import { FUND } from '../../../chain/protocol/accounts.ts';
+import { computeBalanceNanoEur, FUND } from '../../../chain/protocol/accounts.ts';
 import { createBody } from '../../../chain/protocol/codec.ts';
 import { currencyScale } from '../../../chain/protocol/currency-scale.ts';
 import type { AnnouncedStep } from '../../../chain/protocol/incentives.ts';
@@ -67,9 +67,8 @@ function withholdUnfunded(
     return { ...entry, ...capRates(entry, caps), rewardCapMicroEurPerKwh: caps.sharedRewardMicroEurPerKwh };
   });
 
-  const { creditNanoEur, debitNanoEur } = state.systemBalance(FUND);
   const funded = funding.findFundedSteps(planned, {
-    balanceNanoEur: Number(creditNanoEur - debitNanoEur),
+    balanceNanoEur: Number(computeBalanceNanoEur(state.systemBalance(FUND))),
     reserveNanoEur: Number(sharingTerms(genesis, state.policy().tariff).fundReserveNanoEur),
   });
   return wanted.map((entry) =>

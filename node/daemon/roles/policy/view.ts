@@ -12,7 +12,7 @@ import {
   findAnnounceableSteps,
 } from '../../../chain/market/incentives.ts';
 import { calendarMs } from '../../../chain/market/windows.ts';
-import { accountName, FUND } from '../../../chain/protocol/accounts.ts';
+import { accountName, computeBalanceNanoEur, FUND } from '../../../chain/protocol/accounts.ts';
 import { hasHousehold } from '../../../chain/protocol/households.ts';
 import { localClock } from '../../../chain/protocol/locale.ts';
 import { STATUS } from '../../../chain/protocol/membership.ts';
@@ -104,7 +104,7 @@ export function policyStepOf(
     hour: localClock(state.policy())(startMs).hour,
     gridBuyPerKwh: prices.buyMicroEurPerKwh / 1e6,
     gridSellPerKwh: prices.sellMicroEurPerKwh / 1e6,
-    fund: Number(fund.creditNanoEur - fund.debitNanoEur) / 1e9,
+    fund: Number(computeBalanceNanoEur(fund)) / 1e9,
     members,
   };
 }

@@ -5,7 +5,7 @@
  */
 
 import { executeBlock } from '../../../chain/market/pipeline.ts';
-import { FUND } from '../../../chain/protocol/accounts.ts';
+import { computeBalanceNanoEur, FUND } from '../../../chain/protocol/accounts.ts';
 import { createBody, kindOf, payloadOf } from '../../../chain/protocol/codec.ts';
 import type { StateStore } from '../../../chain/protocol/state-store.ts';
 import type { Genesis, Policy, TransactionBody } from '../../../chain/protocol/types.ts';
@@ -78,10 +78,7 @@ export function createChainReplay(options: ReplayOptions): ChainReplay {
     },
     nextToSettle: () => state.market().nextToSettle,
     stateRoot: () => state.root(),
-    fundNanoEur() {
-      const { creditNanoEur, debitNanoEur } = state.systemBalance(FUND);
-      return creditNanoEur - debitNanoEur;
-    },
+    fundNanoEur: () => computeBalanceNanoEur(state.systemBalance(FUND)),
     policy: () => state.policy(),
     tally: () => book.tally(),
     refused: () => refused,

@@ -2,7 +2,7 @@
 
 import { reasonNames } from '../../../../chain/market/policies/decisions.ts';
 import { OBJECTIVES } from '../../../../chain/market/regulator.ts';
-import { accountName, NOBODY } from '../../../../chain/protocol/accounts.ts';
+import { accountName, computeBalanceNanoEur, NOBODY } from '../../../../chain/protocol/accounts.ts';
 import { ACTION_KINDS } from '../../../../chain/protocol/action-kinds.ts';
 import { kindOf } from '../../../../chain/protocol/codec.ts';
 import type { ProvenFact } from '../../../../chain/protocol/proof-check.ts';
@@ -45,7 +45,7 @@ function named(fact: ProvenFact): object {
     case 'balance':
     case 'system-balance': {
       const { creditNanoEur, debitNanoEur, ...rest } = fact.value;
-      return { account: nameOf(fact.index), balanceNanoEur: creditNanoEur - debitNanoEur, ...rest };
+      return { account: nameOf(fact.index), balanceNanoEur: computeBalanceNanoEur(fact.value), ...rest };
     }
     case 'policy':
       return { ...fact.value, objective: OBJECTIVES[fact.value.objective] ?? fact.value.objective };
