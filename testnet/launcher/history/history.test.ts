@@ -664,3 +664,14 @@ it('tells a refused block once for each node, and an ignored branch as no loss',
 it('names runs of nodes by their ends', () => {
   expect(formatNames(['n100', 'x01', 'n98', 'n02', 'n99', 'n01'])).toBe('n01,n02,n98-n100,x01');
 });
+
+it('tells when nodes became stranded, and when that ended', () => {
+  const net = createFolder();
+  net.note(['n02', 'n04'], 3, { event: 'stranded', forkHeight: 19, finalHeight: 41 });
+  net.note(['n04'], 9, { event: 'stranded', forkHeight: null, finalHeight: 42 });
+
+  expect(net.tell().filter((line) => !line.includes(' started'))).toEqual([
+    '12:00:03 n02,n04 stranded: most peers extend a branch that forks after block 19, below final block 41',
+    '12:00:09 n04 no longer stranded',
+  ]);
+});

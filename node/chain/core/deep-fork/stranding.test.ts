@@ -105,6 +105,16 @@ describe.each(['full', 'light'])('a %s node', (kind) => {
     expect(countRequests()).toBe(before);
   });
 
+  it('follows the branch with eight peers at most, and counts the others', () => {
+    const home = { tip: own };
+    const node = startAmong(kind, own, [...Array(10).fill(leave([6, 7, 8, 9])), ...Array(9).fill(home)]);
+    expect(node.run(40).cause).toBe('stranded');
+
+    node.effects.length = 0;
+    node.run(12);
+    expect(new Set(node.effects.flatMap(({ requestId, peer }) => (requestId < 0 ? peer : []))).size).toBe(8);
+  });
+
   it('does not take a higher final block from keys that it has retired', () => {
     // Four keys are replaced after the fork, so six of this node's miners are left there: too few for a quorum.
     let rekeyed = common;

@@ -40,6 +40,8 @@ import { linkHeaders, requestFromPeer } from './search.ts';
 const ROUND_SPACINGS = 2;
 /** A peer's first answer only shows whether it holds the final block, so it can be short. */
 const FIRST_HEADERS = 8;
+/** Peers whose branch is followed beyond the fork. Each costs a download, and a window of headers in memory. */
+const MAX_FOLLOWED = 8;
 /** Between the ids of deep forks and those of the outbox. */
 const FIRST_REQUEST_ID = -(2 ** 29);
 
@@ -48,7 +50,7 @@ interface Suspect {
   /** The first such tip. */
   readonly firstTip: Uint8Array;
   isExamined: boolean;
-  /** Its chain, as far as it has been checked; null: not begun, or it holds the final block. */
+  /** Its chain, as far as it has been checked; null: not begun, not followed, or it holds the final block. */
   walk: CompetingBranch | null;
   /** Set once that chain has forked below the final block. Peers on one branch share it. */
   branch: OtherBranch | null;
@@ -70,9 +72,19 @@ export interface StrandingWatch extends Pick<Examiner, 'peerDown' | 'onAnswer'> 
 
 const isKnown = (chain: Chain, id: Uint8Array): boolean => chain.node(id.toHex()) !== undefined;
 
-/** Whether further headers could add nothing. */
-const isProven = (chain: Chain, watch: Watch, branch: OtherBranch | null): boolean =>
-  branch?.hasHigherFinal === true && hasTakenQuorum(chain, watch, branch);
+function mayFollow({ suspects }: Watch, suspect: Suspect): boolean {
+  const followed = [...suspects.values()].filter((other) => other !== suspect && other.walk?.fork);
+  return followed.length < MAX_FOLLOWED;
+}
+
+/** Whether the peer's further headers could add anything. */
+function needsHeaders(chain: Chain, watch: Watch, suspect: Suspect): boolean {
+  const { branch } = suspect;
+  if (branch === null) return true;
+
+  const isProven = branch.hasHigherFinal && hasTakenQuorum(chain, watch, branch);
+  return !isProven && mayFollow(watch, suspect);
+}
 
 /** Updates the suspects, and returns the peers to examine. */
 function runRound(chain: Chain, watch: Watch, peers: Iterable<Claimant>): string[] {
@@ -91,7 +103,7 @@ function runRound(chain: Chain, watch: Watch, peers: Iterable<Claimant>): string
     }
 
     watch.suspects.set(peer, suspect);
-    if (!equalBytes(reportedTip, suspect.firstTip) && !isProven(chain, watch, suspect.branch)) due.push(peer);
+    if (!equalBytes(reportedTip, suspect.firstTip)) due.push(peer);
   }
   return due;
 }
@@ -132,7 +144,7 @@ function readHeaders(
 
   const { fork } = walk;
   const branch = fork && findBranch(watch, fork);
-  Object.assign(suspect, { walk, branch });
+  Object.assign(suspect, { walk: fork === null || mayFollow(watch, suspect) ? walk : null, branch });
 
   const forked = nodes.filter(({ height }) => fork !== null && height > fork.node.height);
   if (branch !== null && forked.length > 0) ifReadable(() => recordHeaders(chain, watch, branch, forked));
@@ -145,7 +157,7 @@ function* examinePeer(source: Source, watch: Watch): Task<DownloadOutcome> {
   const suspect = watch.suspects.get(peer);
   if (suspect === undefined) return 'done';
 
-  while (chain.final() === watch.final && !isProven(chain, watch, suspect.branch)) {
+  while (chain.final() === watch.final && needsHeaders(chain, watch, suspect)) {
     const limit = suspect.walk === null ? FIRST_HEADERS : MAX_HEADERS;
     const locator = buildLocator(chain, suspect.walk?.top ?? watch.final);
     const request = encode(HeadersRequest, { locator, limit });

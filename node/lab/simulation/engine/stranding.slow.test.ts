@@ -111,6 +111,21 @@ describe('after the miners have abandoned final blocks', () => {
     },
   );
 
+  it('the warning ends by itself if the miners return to those blocks', async () => {
+    const net = await finaliseWithoutLastMiner(60);
+    net.split(MINERS);
+    await net.resync([0, 1, 2]);
+    await net.run(40);
+    net.split(NODES);
+    await net.run(20);
+    expect(net.listStranded()).toEqual([FULL, LIGHT]);
+
+    await net.resync(MINERS);
+    await net.run(120);
+    net.expectOneChain();
+    for (const node of NODES) expect(net.status(node).state).toBe('in-sync');
+  });
+
   it('a leftover miner strands no corrected node, even as its only peer and with the higher final block', async () => {
     const net = await finaliseWithoutLastMiner(200);
     net.split([1, 2, 3, FULL, LIGHT]);
