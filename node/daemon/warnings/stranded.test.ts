@@ -50,7 +50,7 @@ describe.each(['full', 'light'])('a stranded %s node', (kind) => {
 
     const warnings = syncWarnings(access);
     expect(warnings).toMatchObject([{ code: 'SYNC_STRANDED' }]);
-    expect(chooseTasks(warnings, access)).toEqual(['behind']);
+    expect(chooseTasks(warnings, access)).toEqual(['stranded']);
     expect(warnings[0].remedy).not.toContain('resync');
     expect(warnings[0].remedy).toContain(
       kind === 'light'

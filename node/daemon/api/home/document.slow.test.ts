@@ -167,6 +167,17 @@ it('tells a home that it has no peers, or that nothing becomes final', async () 
   expect((await documentOf(plain, 0, { warnings })()).tasks).toEqual(['unconfirmed']);
 });
 
+it('tells a stranded home that alone, also before it has figures', async () => {
+  const warnings = [{ code: 'SYNC_STRANDED' as const, message: '', remedy: '' }];
+  const nowMs = () => plain.access.core.clockMs() + 86_400_000;
+
+  expect(await documentOf(plain, 0, { warnings, nowMs })()).toMatchObject({
+    tasks: ['stranded'],
+    prices: [],
+  });
+  expect((await documentOf(plain, null, { warnings })()).tasks).toEqual(['stranded']);
+});
+
 it.each([
   [0, 0.3],
   [500, 0.18],

@@ -21,7 +21,7 @@ const TASK_OF: Record<Warning['code'], HomeTask | null> = {
   BATTERY_NOT_STEERED: 'battery-unsteered',
   FINALITY_STALLED: 'unconfirmed',
   STORE_LOW_SPACE: 'disk-low',
-  SYNC_STRANDED: 'behind',
+  SYNC_STRANDED: 'stranded',
   STORE_NO_SPACE: 'disk',
   STORE_STALLED: 'disk-stalled',
   CLOCK_WRONG: 'clock',

@@ -45,6 +45,7 @@ export type HomeTask =
   | 'offline'
   | 'unconfirmed'
   | 'behind'
+  | 'stranded'
   | 'meter'
   | 'meter-count'
   | 'meter-export'

@@ -27,6 +27,8 @@ export const DE: Words = {
       'Die Gemeinschaft hat die neuesten Zahlen nicht bestätigt; sie können sich noch ändern. Ihr Strom bleibt an. Lassen Sie Ihren Wattmesh-Rechner eingeschaltet und online, und informieren Sie Ihre Gemeinschaft.',
     behind:
       'Diese Zahlen sind veraltet. Prüfen Sie, ob Ihr Wattmesh-Rechner online ist. Wenn ja, informieren Sie Ihre Gemeinschaft.',
+    stranded:
+      'Ihr Wattmesh-Rechner und die Gemeinschaft haben verschiedene Daten. Ihre Zählerwerte kommen möglicherweise nicht an; diese Zahlen und Ihre Rechnung können daher falsch sein. Ihr Strom bleibt an. Lassen Sie den Rechner eingeschaltet, und informieren Sie jetzt Ihre Gemeinschaft.',
     meter:
       'Ihre Zählerwerte kommen nicht an. Prüfen Sie Strom und WLAN des Lesegeräts. Bleibt das so, informieren Sie Ihre Gemeinschaft.',
     'meter-count':

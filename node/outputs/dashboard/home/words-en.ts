@@ -8,6 +8,8 @@ const tasks: Record<HomeTask, string> = {
     'The community has not confirmed the latest figures, so they may still change. Your power stays on. Keep your Wattmesh computer on and online, and tell your community.',
   behind:
     'These figures are out of date. Check that your Wattmesh computer is online. If it is, tell your community.',
+  stranded:
+    'Your Wattmesh computer and the community have different records. Your meter readings may not get through, so these figures and your bill may be wrong. Your power stays on. Keep the computer on, and tell your community now.',
   meter:
     'Your meter readings are not getting through. Check the power and Wi-Fi of your meter reader. If this stays, tell your community.',
   'meter-count':

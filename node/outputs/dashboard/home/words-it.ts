@@ -27,6 +27,8 @@ export const IT: Words = {
       'La comunità non ha confermato gli ultimi dati, che possono ancora cambiare. La corrente non viene staccata. Tenga il computer Wattmesh acceso e connesso e avvisi la comunità.',
     behind:
       'Questi dati non sono aggiornati. Controlli che il computer Wattmesh sia connesso. Se lo è, avvisi la comunità.',
+    stranded:
+      'Il computer Wattmesh e la comunità hanno dati diversi. Le letture del contatore potrebbero non arrivare, quindi questi dati e la bolletta possono essere errati. La corrente non viene staccata. Tenga acceso il computer e avvisi subito la comunità.',
     meter:
       'Le letture del contatore non arrivano. Controlli alimentazione e Wi-Fi del lettore. Se il problema resta, avvisi la comunità.',
     'meter-count':
