@@ -1,7 +1,7 @@
 /** Heals a testnet, waits for one chain, and finds out what became of the losing sides' blocks and transactions. */
 
 import { callOf } from '../../node/daemon/rpc/client-pool.ts';
-import type { LabNetwork } from '../../node/daemon/rpc/schema/lab.ts';
+import type { Finding, LabNetwork } from '../../node/daemon/rpc/schema/lab.ts';
 import { hasManualClock } from '../../node/daemon/testnet-support/paced-file.ts';
 import { createSurvey } from '../../node/daemon/testnet-support/survey.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
@@ -28,6 +28,8 @@ const PENDING_LIMIT_MS = 30_000;
 
 /** The most block spacings by which each of the two waits advances a manual clock. */
 const MANUAL_SPACINGS = 15;
+
+export const NO_HELP = 'the links are healed, but that cannot bring the nodes onto one chain';
 
 const FATES = {
   included: 'mined again',
@@ -110,6 +112,18 @@ function requireNoBanSplit(testnet: Testnet): void {
   });
 }
 
+/** No wait joins nodes whose builds disagree, or one that is stuck. Throws CHECK_FAILED. */
+function requireNoObstacle(findings: readonly Finding[]): void {
+  const obstacles = findings.filter(({ outlastsHeal }) => outlastsHeal);
+  if (obstacles.length === 0) return;
+
+  throw new WattmeshError({
+    code: 'CHECK_FAILED',
+    message: NO_HELP,
+    remedy: obstacles.map(({ text }) => text).join('\n'),
+  });
+}
+
 /** Removes the link faults, calls `onHealed`, and waits for the outcome. Throws CHECK_FAILED if the nodes stay apart. */
 export async function healAndWait(
   { testnet, faults, start }: Network,
@@ -125,10 +139,14 @@ export async function healAndWait(
   const healed = await faults.heal();
   onHealed(healed);
   requireNoBanSplit(testnet);
+  requireNoObstacle(before.findings);
 
   const united = async () => {
     const after = await survey();
     const durationMs = Math.round(performance.now() - startMs);
+    // A ban that returns shows a disagreement. A node that a cut had left stuck needs time to notice the heal.
+    requireNoObstacle(after.findings.filter(({ kind }) => kind === 'refusal'));
+
     await readBodies(after, bodies);
     return { awaited: isUnited(after) ? null : 'one chain', after, durationMs };
   };
@@ -144,9 +162,10 @@ export async function healAndWait(
     },
   });
   if (awaited !== null) {
+    const causes = [...after.faults, ...after.findings.map(({ text }) => text)];
     throw new WattmeshError({
       code: 'CHECK_FAILED',
-      message: `the links are healed, but the nodes do not follow one chain: ${after.faults.join(' | ') || 'their tips differ'}`,
+      message: `the links are healed, but the nodes do not follow one chain: ${causes.join(' | ') || 'their tips differ'}`,
       remedy: `${hasManualClock(testnet.dir) ? 'advance the clock: wattmesh testnet advance; or ' : ''}compare the nodes: wattmesh testnet status`,
     });
   }

@@ -1,4 +1,5 @@
 /** Fails a testnet whose nodes disagreed about the rules, even if they have agreed again since. */
+import { accountName } from '../../node/chain/protocol/accounts.ts';
 import { describeRefusal, groupRefusals } from '../../node/daemon/testnet-support/refusals.ts';
 import { type Check, concludeCheck } from '../../node/outputs/reports/chain/check.ts';
 import { countText } from '../../node/platform/util/text.ts';
@@ -18,7 +19,11 @@ export function checkRefusals(evidence: Pick<Evidence, 'manifest' | 'nodes' | 'a
     .flatMap(({ fromMs, untilMs }) => (untilMs === null || untilMs >= sinceMs ? fromMs : []));
   const unexplained = found.filter(({ atMs }) => atMs < Math.min(...attacksMs));
 
-  const refusals = groupRefusals(unexplained, manifest.nodes);
+  const homes = manifest.nodes.map(({ name, member }) => ({
+    name,
+    member: member === null ? null : accountName(member),
+  }));
+  const refusals = groupRefusals(unexplained, homes);
   const [first] = refusals;
   const more = refusals.length > 1 ? `${countText(refusals.length, 'block')}, first: ` : '';
   const isAttacked = first === undefined && found.length > 0;

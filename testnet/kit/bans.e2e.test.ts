@@ -18,7 +18,7 @@ const PAIRS = [
   ['n02', 'n03'],
   ['n02', 'n04'],
 ];
-const CAUSE = 'banned by the owner: n03, n04 on n01, n02';
+const CAUSE = 'n03, n04 banned by the owners of n01, n02';
 
 beforeAll(build);
 
@@ -114,14 +114,14 @@ it('says of bans what it says of the same partition, except for cause and remedy
     excuses: Array(4).fill(['links']),
   });
   expect(own).toEqual({
-    message: `${ofPartition.own.message} (${CAUSE})`,
+    message: `${ofPartition.own.message} (bans keep the others apart)`,
     remedy: 'to restore it: wattmesh peers unban n03 --node n01',
     faults: [[CAUSE], [CAUSE]],
     notAwaited: `bans split the network (${CAUSE})`,
   });
 
   const waited = await type(net, 'heal', '--wait');
-  expect([waited.code, waited.out]).toEqual([7, expect.stringContaining(`still ${CAUSE}`)]);
+  expect([waited.code, waited.out]).toEqual([7, expect.stringContaining(`still in force: ${CAUSE}`)]);
   expect((await net.heal()).remainingBans).toEqual(
     PAIRS.map(([node, peer]) => ({ node, peer, by: 'owner' })),
   );
@@ -163,7 +163,7 @@ it('names an automatic ban, lifts it with heal, and holds it against the network
 
   await net.advance({ blocks: 5 });
   expect((await type(net, 'status')).out).toContain(
-    'and 2 are needed (banned automatically: n02 on n01); to restore it: wattmesh testnet heal',
+    'and 2 are needed (bans keep the others apart); to restore it: wattmesh testnet heal',
   );
   expect(await listCauses(net.node('n02'))).toEqual([]);
 

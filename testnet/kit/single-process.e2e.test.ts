@@ -118,6 +118,27 @@ it('judges its last write when asked to wait for it, and otherwise counts it', a
   expect(history.miningStopsMs).toHaveLength(1);
 });
 
+it('measures the propagation of a slow miner with a wrong clock, and names it until the heal', async () => {
+  const net = await start({ miners: 3, prosumers: 1, agents: false });
+  const survey = () => ask('testnet', 'status', '--dir', net.dir);
+  await net.advance({ blocks: 20 });
+  expect((await survey()).findings).toEqual([]);
+
+  await ask('testnet', 'slow', 'n03', '--delay', '700', '--dir', net.dir);
+  await ask('testnet', 'skew', 'n03', '+3s', '--dir', net.dir);
+  for (let blocks = 0; blocks < 60 && (await survey()).findings.length === 0; blocks += 3)
+    await net.advance({ blocks: 3 });
+
+  const { findings, nodes } = await survey();
+  expect(findings).toMatchObject([{ kind: 'slow', nodes: ['n03'] }]);
+  // The model adds 40 to 120 ms to each hop.
+  expect(nodes[2].gossip.ownBlocksMs).toBeGreaterThanOrEqual(740);
+  expect(nodes[3].gossip).toMatchObject({ otherBlocksMs: null, receivedBytesPerSecond: expect.any(Number) });
+
+  await ask('testnet', 'heal', '--dir', net.dir);
+  expect((await survey()).findings).toEqual([]);
+});
+
 it("takes other terminals' commands, and outlives a node that cannot start", async () => {
   const net = await start({ miners: 1, prosumers: 1, agents: false, dir: `${dir}-commands` });
   const { height } = await net.advance({ blocks: 3 });

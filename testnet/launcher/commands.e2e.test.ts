@@ -165,11 +165,12 @@ it("status shows each node's own figures, and the market of the highest full nod
   const energy = { p2pWh: 11, auctionWh: 12, gridBuyWh: 13, gridSellWh: 14 };
   const hash = '0123456789abcdef';
 
+  const listPeers = (...ids) => ids.map((peerId) => ({ peerId, meshTopics: [] }));
   const answer = (name, answers) =>
     writeFileSync(join(nodeFolder(dir, name), 'answers.json'), JSON.stringify(answers));
   answer('n01', {
     chain_getInfo: { ...chain, hash, height: 40 },
-    net_peers: [{ peerId: 'peer-n02' }, { peerId: 'peer-n05' }],
+    net_peers: listPeers('peer-n02', 'peer-n05'),
   });
   answer('n05', {
     chain_getInfo: { ...chain, hash, height: 42 },
@@ -178,7 +179,7 @@ it("status shows each node's own figures, and the market of the highest full nod
   answer('n02', {
     chain_getInfo: { ...chain, hash, reorgs: 6, finality: { reached: false } },
     mining_getInfo: { ...mining, enabled: true, member: 'p-0001' },
-    net_peers: [{ peerId: 'peer-n01' }, { peerId: 'stranger' }],
+    net_peers: listPeers('peer-n01', 'stranger'),
     node_info: { version: '1.0.0', build: 'fake', currency: 'CHF' },
     community_getKpis: { trades: 8, energy, blocksPerMiner: [{ member: 'p-0001', blocks: 23 }] },
     market_getStep: { cleared: true, zonePrices: [{ priceMicroEurPerKwh: 7 }, { priceMicroEurPerKwh: 9 }] },

@@ -9,8 +9,6 @@ import { formatBuild } from '../../node/platform/util/version.ts';
 
 export interface NodeView {
   name: string;
-  /** The peers that it is connected to. */
-  peers?: { peerId: string }[];
   /** The member as which it may mine; null if it has no seat. */
   seat?: string | null;
   /** The node accepts connections, but did not answer in time. */
@@ -71,6 +69,24 @@ function unwrapOutcome<T>(outcome: CallOutcome<T>): T {
   throw outcome.error;
 }
 
+export function summariseNode(
+  info: Result<'chain_getInfo'>,
+  mining: Result<'mining_getInfo'>,
+  { peers, build }: { peers: number; build: string },
+): NodeView['up'] {
+  return {
+    height: info.height,
+    hash: info.hash,
+    finalHeight: info.finalHeight,
+    peers,
+    hashesPerSecond: mining.enabled ? mining.hashesPerSecond : null,
+    blocksMined: mining.blocksMined,
+    blocksStale: mining.blocksStale,
+    reorgs: info.reorgs,
+    build,
+  };
+}
+
 async function viewNode(address: NodeAddress): Promise<NodeView & { info: Result<'chain_getInfo'> | null }> {
   try {
     const client = clientOf({ url: address.url, timeoutMs: ANSWER_LIMIT_MS });
@@ -84,18 +100,9 @@ async function viewNode(address: NodeAddress): Promise<NodeView & { info: Result
     const peers = unwrapOutcome(answers[1]);
     const mining = unwrapOutcome(answers[2]);
 
-    const up = {
-      height: info.height,
-      hash: info.hash,
-      finalHeight: info.finalHeight,
-      peers: peers.length,
-      hashesPerSecond: mining.enabled ? mining.hashesPerSecond : null,
-      blocksMined: mining.blocksMined,
-      blocksStale: mining.blocksStale,
-      reorgs: info.reorgs,
-      build: formatBuild(unwrapOutcome(answers[3])),
-    };
-    return { name: address.name, peers, seat: mining.member, up, info };
+    const build = formatBuild(unwrapOutcome(answers[3]));
+    const up = summariseNode(info, mining, { peers: peers.length, build });
+    return { name: address.name, seat: mining.member, up, info };
   } catch (error) {
     const isSlow = hasCode(error, 'RPC_TIMEOUT');
     return { name: address.name, up: null, info: null, ...(isSlow && { isSlow }) };
@@ -136,7 +143,17 @@ async function viewCommunity(call: RpcCall, info: Result<'chain_getInfo'>): Prom
   }
 }
 
-/** Queries every node, and for the market the first full node at most `lagBlocks` behind the highest. */
+/** Asks the first of the `full` nodes that is at most `lagBlocks` behind the highest. */
+export async function askCommunity(
+  full: readonly { address: { url: string }; info: Result<'chain_getInfo'> }[],
+  lagBlocks = 0,
+): Promise<CommunityView | null> {
+  const highest = Math.max(...full.map(({ info }) => info.height));
+  const chosen = full.find(({ info }) => info.height >= highest - lagBlocks);
+  return chosen === undefined ? null : viewCommunity(nodeCall(chosen.address), chosen.info);
+}
+
+/** Queries every node, and one for the market. */
 export async function observe(addresses: readonly NodeAddress[], lagBlocks = 0): Promise<TestnetView> {
   const views = await Promise.all(addresses.map(viewNode));
   const full = addresses.flatMap((address, i) => {
@@ -144,10 +161,5 @@ export async function observe(addresses: readonly NodeAddress[], lagBlocks = 0):
     return info === null || address.isLight === true ? [] : [{ address, info }];
   });
 
-  const highest = Math.max(...full.map(({ info }) => info.height));
-  const chosen = full.find(({ info }) => info.height >= highest - lagBlocks);
-  return {
-    nodes: views.map(({ info, ...view }) => view),
-    community: chosen === undefined ? null : await viewCommunity(nodeCall(chosen.address), chosen.info),
-  };
+  return { nodes: views.map(({ info, ...view }) => view), community: await askCommunity(full, lagBlocks) };
 }

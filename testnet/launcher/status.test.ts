@@ -25,6 +25,7 @@ it("fits a node's row into 80 columns", () => {
     guests: [],
     meters: null,
     faults: [],
+    findings: [],
     community: null,
   };
 
@@ -40,7 +41,16 @@ it.each([
   [0, 'delivery', 'step 0 delivery'],
 ])('names step %i in the phase %s as "%s"', (step, phase, words) => {
   const community = { height: 1, finalHeight: 0, step, phase, trades: 0 };
-  const status = { preset: 'demo', seed: '1', nodes: [], guests: [], meters: null, faults: [], community };
+  const status = {
+    preset: 'demo',
+    seed: '1',
+    nodes: [],
+    guests: [],
+    meters: null,
+    faults: [],
+    findings: [],
+    community,
+  };
 
   expect(statusLines(status, pc.createColors(false))[0]).toBe(
     `demo  0/0 up  height 1  final 0  ${words}  trades 0  seed 1`,

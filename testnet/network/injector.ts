@@ -322,7 +322,7 @@ function createStoredFaults(
       ]);
 
       const remainingBans = listLocalTestnet(testnet.dir).faults.bans;
-      report({ fault: null, text: ['heal', ...describeBans(remainingBans)].join('; still ') });
+      report({ fault: null, text: ['heal', ...describeBans(remainingBans)].join('; still in force: ') });
       return { silent, remainingBans };
     },
     async slow(node, slowness) {

@@ -52,7 +52,7 @@ function serve(root) {
     net_bans: [],
     chain_getRefusedBlocks: [],
     mining_start: { enabled: true },
-    net_peers: Array(3).fill({ peerId: 'peer-n01' }),
+    net_peers: Array(3).fill({ peerId: 'peer-n01', meshTopics: [] }),
     chain_getInfo: { height: 9, hash: 'ab', finalHeight: 1, step: -1, phase: 'waiting', reorgs: 0, finality: { reached: true }, marketClockMs: 0 },
     mining_getInfo: { member: config.roles.includes('miner') ? 'p-000' + config.member : null, enabled: true, hashesPerSecond: 1000, blocksMined: 1, blocksStale: 0 },
     regulator_getAuthorities: { miners: [{ member: 'p-9999' }], asOf: { height: 9 } },

@@ -20,6 +20,7 @@ import type { Metering } from '../roles/metering/metering.ts';
 import type { SubmittedReading } from '../roles/metering/reading-warnings.ts';
 import type { MeterCondition } from '../roles/metering/trading-pause.ts';
 import type { Ending } from '../rpc/schema/ending.ts';
+import type { GossipRecord } from '../rpc/schema/lab-status.ts';
 import type { Result } from '../rpc/schema/methods.ts';
 import type { SyncProgress } from '../rpc/schema/node.ts';
 import type { Warning } from '../rpc/schema/warnings.ts';
@@ -113,6 +114,8 @@ export interface NodeAccess {
   refusedBlocks(): readonly RefusedBlock[];
   /** Newest first, bounded. */
   arrivals(): readonly ArrivalRecord[];
+  /** Absent outside a testnet. */
+  readonly readGossip?: (() => GossipRecord) | undefined;
   damage(): readonly DamageRecord[];
   verify(options: { to: number }): Promise<ChainVerification>;
   /** Descriptions of the unmet readiness conditions; empty if ready. */

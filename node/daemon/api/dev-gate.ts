@@ -4,7 +4,8 @@ import { resolve } from 'node:path';
 import { isTestnetNode } from '../../inputs/community/testnet-file.ts';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { type DevControls, genesisOf, type NodeAccess } from '../access/node-access.ts';
-import type { HandlersOf } from '../rpc/schema/methods.ts';
+import { reportSync } from '../access/sync-report.ts';
+import type { HandlersOf, Result } from '../rpc/schema/methods.ts';
 import type { Queries } from './queries.ts';
 
 /** Returns the controls of a development node. Throws DEV_DISABLED on any other. */
@@ -35,14 +36,24 @@ function requireLabFolder({ config, dataDir }: NodeAccess): string {
   });
 }
 
+function notInTestnetError({ config }: NodeAccess): WattmeshError {
+  return new WattmeshError({
+    code: 'LAB_DISABLED',
+    message: `node ${config.name} is not part of a testnet`,
+    remedy: 'ask a node that "testnet up" or "testnet folder" created',
+  });
+}
+
 /** Checks that the node belongs to a testnet. Throws LAB_DISABLED. */
 function requireTestnet(access: NodeAccess): NodeAccess {
   if (isTestnetNode(access.dataDir, access.config, genesisOf(access))) return access;
-  throw new WattmeshError({
-    code: 'LAB_DISABLED',
-    message: `node ${access.config.name} is not part of a testnet`,
-    remedy: 'ask a node that "testnet up" or "testnet folder" created',
-  });
+  throw notInTestnetError(access);
+}
+
+/** Every survey asks every node for this, so it loads no code and reads no file. Throws LAB_DISABLED. */
+function reportStatus(access: NodeAccess): Result<'lab_getStatus'> {
+  if (access.readGossip === undefined) throw notInTestnetError(access);
+  return { sync: reportSync(access), gossip: access.readGossip() };
 }
 
 /** Checks that the node can list its testnet's nodes; across machines, only full nodes can. Throws LAB_DISABLED. */
@@ -93,6 +104,7 @@ export function gatedDevHandlers(queries: Queries): HandlersOf<'dev' | 'lab'> {
     dev_draftContract: async (...call) => (await contracts()).dev_draftContract(...call),
     dev_signContract: async (...call) => (await contracts()).dev_signContract(...call),
     lab_getNodes: async (...call) => (await survey()).lab_getNodes(...call),
+    lab_getStatus: async () => reportStatus(queries.access),
     lab_act: async (...call) => (await lab()).lab_act(...call),
     lab_advance: async (...call) => (await lab()).lab_advance(...call),
     lab_getTestnet: async (...call) => (await records()).lab_getTestnet(...call),

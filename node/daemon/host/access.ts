@@ -130,6 +130,7 @@ export function createAccess(node: LiveNode, parts: Served, startedMs: number): 
     reorgs: () => node.history.reorgs(),
     refusedBlocks: () => node.history.refusedBlocks(),
     arrivals: () => node.history.arrivals(),
+    readGossip: node.testnet?.readGossip,
     damage: node.repair.damage,
     verify: (range) => verifyStore(node, range),
     isDiskFull: () => isDiskFull(folder.root),

@@ -42,7 +42,15 @@ beforeEach(() => {
 
   const none = () => [];
   const lifecycle = { start: async () => ({ url: '' }), stop() {} };
-  const links = { peers: none, meshPeers: none, addresses: none, bans: none, subscribe() {}, peerId: 'peer' };
+  const links = {
+    peers: none,
+    meshPeers: none,
+    addresses: none,
+    bans: none,
+    traffic: none,
+    subscribe() {},
+    peerId: 'peer',
+  };
   const traffic = () => ({ receivedBytes: 0, sentBytes: 0 });
   vi.mocked(createNetwork).mockResolvedValue({ ...links, ...lifecycle, traffic, publish: async () => {} });
   vi.mocked(createMiner).mockReturnValue({ ...createManualMiner().miner, ...lifecycle, stats: () => ({}) });

@@ -3,6 +3,8 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { buildNodeConfig, deriveNodeKeys } from '../../../testnet/setup/folders.ts';
+import { BlockAnnouncement } from '../../chain/protocol/announcement.ts';
+import { blockId } from '../../chain/protocol/codec.ts';
 import { buildGenesis } from '../../inputs/community/genesis.ts';
 import { createManifest } from '../../inputs/community/manifest.ts';
 import { scratchFile } from '../../platform/files/testing/scratch.ts';
@@ -10,6 +12,7 @@ import { createMiner } from '../../platform/miner/miner.ts';
 import { createNetwork } from '../../platform/p2p/network.ts';
 import { chainClock } from '../../platform/time/clock.ts';
 import { adviseWait, noteManualClock } from '../../platform/time/waiting.ts';
+import { gatedDevHandlers } from '../api/dev-gate.ts';
 import { genesisFileText, writeNodeFolder } from '../setup/node-folder.ts';
 import { startNode } from './node.ts';
 import { serveRpc } from './serve.ts';
@@ -57,6 +60,8 @@ async function startHome(settings = {}, dir = scratchFile().dir) {
     stop: vi.fn(),
     peers: () => [],
     bans: () => [],
+    traffic: () => ({ receivedBytes: 0, sentBytes: 0 }),
+    setLinkPolicy: ignore,
     subscribe: vi.fn(),
     report: vi.fn(),
   };
@@ -89,6 +94,23 @@ it('reads the intents of its own and the next neighbourhood, forwards the others
 
   for (const topic of topics) handlers.onMessage(gossip(topic));
   expect(network.report.mock.calls).toEqual(topics.map((topic) => [topic, 'peer', 'reject', { topic }]));
+});
+
+it("reports a block's arrival by gossip on the unskewed clock, until its link faults change", async () => {
+  const { access, handlers } = await startHome();
+  const readArrivals = async () => (await gatedDevHandlers({ access }).lab_getStatus()).gossip.received;
+  const block = BlockAnnouncement.defaultValue();
+  vi.spyOn(access.core, 'step').mockReturnValue([]);
+  access.dev.setClockSkew(-3_600_000);
+
+  const sentMs = Date.now();
+  handlers.onMessage({ ...gossip('block'), bytes: BlockAnnouncement.serialize(block) });
+  const [arrival] = await readArrivals();
+  expect(arrival.hash).toBe(blockId(block.signedHeader.header).toHex());
+  expect(arrival.atMs).toBeGreaterThanOrEqual(sentMs);
+
+  access.dev.setLinks([{ name: 'slow', peers: ['*'], delayMs: 700, jitterMs: 0, kbitPerSecond: null }]);
+  expect(await readArrivals()).toEqual([]);
 });
 
 it("begins a record of its agent's decisions", async () => {

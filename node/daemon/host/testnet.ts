@@ -12,6 +12,7 @@ import type { DataFolder } from '../../inputs/config/data-folder.ts';
 import type { NodeConfig } from '../../inputs/config/node-config.ts';
 import { checkFolder } from '../../platform/files/folder-watch.ts';
 import type { Logger } from '../../platform/log/logger.ts';
+import type { LinkRule } from '../../platform/p2p/faults/link-rules.ts';
 import { chainClock } from '../../platform/time/clock.ts';
 import { describeOrphans, describeReorganisation } from '../api/reorgs.ts';
 import {
@@ -28,6 +29,7 @@ import { openDecisionRecord, recordDecisions } from '../testnet-support/decision
 import { watchDisturbances } from '../testnet-support/disturbances.ts';
 import { watchFates } from '../testnet-support/fates.ts';
 import { readFaults } from '../testnet-support/faults-file.ts';
+import { createGossipRecorder } from '../testnet-support/gossip-record.ts';
 import { watchGossip } from '../testnet-support/heard-gossip.ts';
 import { watchHistory } from '../testnet-support/history.ts';
 import {
@@ -74,8 +76,9 @@ export function observeTestnet(
     hasCheckpoint: config.chain.checkpoint !== undefined,
   });
   const noteFates = watchFates(journal, core.chain);
-  const gossip = isLight ? null : watchGossip(journal, core);
-  for (const part of [disturbances, history, gossip]) if (part) teardown.add('journal', part.stop);
+  const recent = createGossipRecorder();
+  const gossip = isLight ? null : watchGossip(journal, core, recent.onReceived);
+  for (const part of [disturbances, history, gossip, recent]) if (part) teardown.add('journal', part.stop);
 
   /** Blocks from before this start arrive by synchronisation, which says nothing about propagation. */
   const hasOldTip = (): boolean => core.chain.tip().timestampMs < journal.startedMs;
@@ -90,14 +93,21 @@ export function observeTestnet(
     decisions: config.review ? undefined : openDecisionRecord(folder.decisions, log),
     recordAnswers: history.recordAnswers,
     onGossip: (topic: string, bytes: Uint8Array) => gossip?.onGossip(topic, bytes),
-    onLinks: disturbances.setLinks,
+    readGossip: recent.read,
+    followTraffic: recent.followTraffic,
+    onLinks(rules: readonly LinkRule[]): void {
+      recent.onLinks(rules);
+      disturbances.setLinks(rules);
+    },
     onSkew: disturbances.setSkew,
     followBans: bans.follow,
     onBansChange: disturbances.onBansChange,
     onDelivery: (delivery: HomeDelivery) => journal.note({ event: 'delivered', delivery }),
     onPolicy: (entry: Extract<JournalEntry, { event: 'policy' }>) => journal.note(entry),
-    onMined: ({ height, id }: { height: number; id: Uint8Array }) =>
-      journal.note({ event: 'mined', height, hash: id.toHex(), atMs: chainClock.wallMs() }),
+    onMined({ height, id }: { height: number; id: Uint8Array }): void {
+      recent.onMined(id.toHex());
+      journal.note({ event: 'mined', height, hash: id.toHex(), atMs: chainClock.wallMs() });
+    },
     onIgnored: (refusal: Refusal) => noteRefusal(journal, refusal),
     onAbandoned: ({ forkHeight, tipHeight: oldHeight, tipId }: AbandonedBranch) =>
       journal.note({ event: 'abandoned', forkHeight, oldHeight, oldHash: tipId.toHex(), ...readStamp() }),

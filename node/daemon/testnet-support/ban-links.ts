@@ -7,9 +7,10 @@ export interface Ban {
   peer: string;
   /** `owner`: it was set with `peers ban`. `node`: it is automatic. */
   by: 'owner' | 'node';
+  /** The two nodes' builds disagree about a block, so the ban returns if it is lifted. */
+  isDisputed?: boolean;
 }
 
-const TITLES = { owner: 'banned by the owner', node: 'banned automatically' } as const;
 const MAX_GROUPS = 3;
 
 export const isOwnerBan = ({ by }: Ban): boolean => by === 'owner';
@@ -20,23 +21,29 @@ export function indexBans(bans: readonly Ban[]): (a: { name: string }, b: { name
   return (a, b) => links.size > 0 && links.has(`${a.name} ${b.name}`);
 }
 
-/** Such as "n03, n04 on n01, n02". Nodes that ban the same peers share a group. */
-function describePairs(bans: readonly Ban[]): string {
+function nameBanners(by: Ban['by'], nodes: readonly string[]): string {
+  if (by === 'node') return `automatically by ${listNames(nodes)}`;
+  return `by the ${nodes.length === 1 ? 'owner' : 'owners'} of ${listNames(nodes)}`;
+}
+
+/** Describes bans of one kind. Nodes that ban the same peers share a group. */
+function describePairs(by: Ban['by'], bans: readonly Ban[]): string {
   const rows = [...Map.groupBy(bans, ({ node }) => node)].map(([node, own]) => ({
     node,
     peers: own.map(({ peer }) => peer).sort(),
   }));
-  const groups = [...Map.groupBy(rows, ({ peers }) => peers.join()).values()].map(
-    (group) => `${listNames(group[0]!.peers)} on ${listNames(group.map(({ node }) => node))}`,
-  );
+  const groups = [...Map.groupBy(rows, ({ peers }) => peers.join()).values()].map((group) => {
+    const nodes = group.map(({ node }) => node);
+    return `${listNames(group[0]!.peers)} banned ${nameBanners(by, nodes)}`;
+  });
 
   const more = groups.length > MAX_GROUPS ? ['and more'] : [];
   return [...groups.slice(0, MAX_GROUPS), ...more].join('; ');
 }
 
-/** One phrase for each kind of ban, such as "banned by the owner: n03 on n01, n02". */
+/** One phrase for each kind of ban, such as "n03 banned by the owners of n01, n02". */
 export function describeBans(bans: readonly Ban[]): string[] {
-  return [...Map.groupBy(bans, ({ by }) => by)].map(([by, same]) => `${TITLES[by]}: ${describePairs(same)}`);
+  return [...Map.groupBy(bans, ({ by }) => by)].map(([by, same]) => describePairs(by, same));
 }
 
 export const formatUnban = ({ node, peer }: Ban): string => `wattmesh peers unban ${peer} --node ${node}`;

@@ -2,7 +2,7 @@
 
 import type { Core } from '../../chain/core/node.ts';
 import { BlockAnnouncement } from '../../chain/protocol/announcement.ts';
-import { decode, kindOf } from '../../chain/protocol/codec.ts';
+import { blockId, decode, kindOf } from '../../chain/protocol/codec.ts';
 import { KINDS } from '../../chain/protocol/kinds.ts';
 import { TransactionBatch } from '../../chain/protocol/wire.ts';
 import { chainClock, repeatEvery } from '../../platform/time/clock.ts';
@@ -16,8 +16,11 @@ interface GossipWatch {
   stop(): void;
 }
 
-/** Notes once per step whose blocks and transactions arrived, from the time when the node has joined the network. */
-export function watchGossip(journal: Journal, { chain }: Core): GossipWatch {
+/**
+ * Notes once per step whose blocks and transactions arrived, from the time when the node has joined the network.
+ * `onBlock` gets the hash of each block as it arrives.
+ */
+export function watchGossip(journal: Journal, { chain }: Core, onBlock: (hash: string) => void): GossipWatch {
   const authors = new Set<number>();
   const senders = new Set<number>();
   let fromMs: number | null = null;
@@ -36,9 +39,10 @@ export function watchGossip(journal: Journal, { chain }: Core): GossipWatch {
   });
 
   const onGossip = (topic: string, bytes: Uint8Array): void => {
+    const block = topic === 'block' ? decode(BlockAnnouncement, bytes) : null;
+    if (block !== null) onBlock(blockId(block.signedHeader.header).toHex());
     if (authors.size + senders.size >= MAX_SENDERS) return;
 
-    const block = topic === 'block' ? decode(BlockAnnouncement, bytes) : null;
     if (block !== null) authors.add(block.signedHeader.header.body.author);
 
     for (const { body } of (topic === 'tx' && decode(TransactionBatch, bytes)) || []) {

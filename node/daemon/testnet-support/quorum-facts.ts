@@ -1,17 +1,9 @@
 /** Gathers what ./quorum.ts judges: a testnet's records, and what its nodes say of their mining and the chain's seats. */
-import { WattmeshError } from '../../platform/util/errors.ts';
-import { clientOf } from '../rpc/client-pool.ts';
 import type { FinalityStall, LabNode } from '../rpc/schema/lab.ts';
-import type { Result } from '../rpc/schema/methods.ts';
+import { askNodes, type NodeAnswer } from './ask-node.ts';
+import { markDisputed } from './disputes.ts';
 import { type Listing, listLocalTestnet } from './listing.ts';
 import { findStall, type QuorumFacts, type QuorumNode } from './quorum.ts';
-
-const ANSWER_LIMIT_MS = 4000;
-
-export interface MiningAnswer {
-  mining: Result<'mining_getInfo'>;
-  authorities: Result<'regulator_getAuthorities'>;
-}
 
 function readState({ name, state, paused }: LabNode, { stopped }: Listing): QuorumNode['state'] {
   if (paused) return 'paused';
@@ -28,13 +20,11 @@ function listRunningFullNodes(listing: Listing): LabNode[] {
  * Null if the seats are unknown, because no running node has answered. A silent miner counts as running. With no node
  * to ask, the manifest's miners stand in for the seats.
  */
-export function collectFacts(
-  listing: Listing,
-  answers: ReadonlyMap<string, MiningAnswer>,
-): QuorumFacts | null {
+export function collectFacts(listing: Listing, answers: readonly NodeAnswer[]): QuorumFacts | null {
+  const minings = new Map(answers.map(({ node, mining }) => [node.name, mining]));
   const running = listRunningFullNodes(listing);
   const [chain] = running
-    .flatMap(({ name }) => answers.get(name)?.authorities ?? [])
+    .flatMap(({ name }) => minings.get(name)?.authorities ?? [])
     .sort((a, b) => b.asOf.height - a.asOf.height);
   if (chain === undefined && running.length > 0) return null;
 
@@ -44,7 +34,7 @@ export function collectFacts(
     .filter(({ roles }) => !roles.includes('light'))
     .map((node): QuorumNode => {
       const { name, peerId } = node;
-      const { enabled = true, member = null } = answers.get(name)?.mining ?? {};
+      const { enabled = true, member = null } = minings.get(name)?.mining ?? {};
       const isIdle = hasBegun && running.includes(node) && member !== null && !enabled;
       return {
         name,
@@ -61,30 +51,15 @@ export function collectFacts(
     seats: seated.flatMap(({ member }) => member ?? []),
     ownMembers: [...own, ...nodes].flatMap(({ member }) => member ?? []),
     ...listing.faults,
+    bans: markDisputed(listing.faults.bans, answers),
     isLocal: listing.isLocal,
   };
-}
-
-async function askMining({ name, url }: LabNode): Promise<[string, MiningAnswer][]> {
-  try {
-    const [mining, authorities] = await clientOf({ url: url!, timeoutMs: ANSWER_LIMIT_MS }).batch([
-      { method: 'mining_getInfo' },
-      { method: 'regulator_getAuthorities' },
-    ]);
-    return mining.ok && authorities.ok
-      ? [[name, { mining: mining.result, authorities: authorities.result }]]
-      : [];
-  } catch (error) {
-    if (error instanceof WattmeshError) return [];
-    throw error;
-  }
 }
 
 /** Reads the local testnet's records at once, and then asks its nodes. */
 export async function askQuorumFacts(dir: string): Promise<QuorumFacts | null> {
   const listing = listLocalTestnet(dir);
-  const answers = await Promise.all(listRunningFullNodes(listing).map(askMining));
-  return collectFacts(listing, new Map(answers.flat()));
+  return collectFacts(listing, await askNodes(listRunningFullNodes(listing)));
 }
 
 /** Null while the local testnet has a quorum. */

@@ -145,17 +145,17 @@ it.each([
   [
     'rrrr',
     ban('node', '13', '14', '23', '24'),
-    `${TWO} (banned automatically: n3, n4 on n1, n2); to restore it: wattmesh testnet heal`,
+    `${TWO} (bans keep the others apart); to restore it: wattmesh testnet heal`,
   ],
   [
     'rrrd',
     ban('owner', '31', '32', '34'),
-    `${TWO} (banned by the owner: n1, n2, n4 on n3); to restore it: wattmesh testnet start n4`,
+    `${TWO} (bans keep the others apart); to restore it: wattmesh testnet start n4`,
   ],
   [
     'rrr',
     [...ban('owner', '13', '23'), ...ban('node', '13')],
-    `${TWO} (banned by the owner: n3 on n1, n2; banned automatically: n3 on n1); to restore it: wattmesh peers unban n3 --node n1`,
+    `${TWO} (bans keep the others apart); to restore it: wattmesh peers unban n3 --node n1`,
   ],
   [
     'rrd',

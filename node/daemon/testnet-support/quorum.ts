@@ -6,7 +6,7 @@
 import { quorumOf } from '../../chain/consensus/finality.ts';
 import { listNames } from '../../platform/util/list-names.ts';
 import type { FinalityStall } from '../rpc/schema/lab.ts';
-import { type Ban, describeBans, formatUnban, indexBans, isOwnerBan } from './ban-links.ts';
+import { type Ban, formatUnban, indexBans, isOwnerBan } from './ban-links.ts';
 import { CUTTING_DELAY_MS, measureDelayMs, TOLERATED_SKEW_MS } from './disturbances.ts';
 import { type FaultsInForce, isGuestRule } from './faults-file.ts';
 import { canLink, findComponents, listCutPeers } from './reach.ts';
@@ -110,8 +110,13 @@ function listFullBans({ nodes, bans }: QuorumFacts): Ban[] {
 const heal = (facts: QuorumFacts): QuorumFacts => ({
   ...facts,
   links: {},
-  bans: facts.bans.filter(isOwnerBan),
+  bans: facts.bans.filter((ban) => isOwnerBan(ban) || ban.isDisputed),
 });
+
+const CORRECT_BUILDS: Remedy = {
+  command: 'restart the faulty nodes on a corrected build',
+  apply: (facts) => ({ ...facts, bans: facts.bans.filter(({ isDisputed }) => !isDisputed) }),
+};
 
 function listRemedies(facts: QuorumFacts): Remedy[] {
   const { nodes, seats, isLocal } = facts;
@@ -134,6 +139,7 @@ function listRemedies(facts: QuorumFacts): Remedy[] {
     ...bringBack(`wattmesh testnet start ${down.join(' ')}`, down),
     ...bringBack(`wattmesh testnet resume ${paused.join(' ')}`, paused),
     { command: 'wattmesh testnet heal', apply: heal },
+    CORRECT_BUILDS,
     ...listFullBans(facts).filter(isOwnerBan).map(unban),
     ...idle.flatMap((name) => bringBack(`wattmesh mine start --node ${name}`, [name])),
   ];
@@ -205,10 +211,10 @@ function markLasting(facts: QuorumFacts): Pick<FinalityStall, 'outlastsFaults'> 
   return hasQuorum(heal({ ...facts, nodes, skewsMs: {} })) ? {} : { outlastsFaults: true };
 }
 
-/** Names the bans, if more miners would reach each other without them. */
+/** Blames the bans, if more miners would reach each other without them. The faults name them. */
 function blameBans(facts: QuorumFacts): string {
   const areCause = countMiners({ ...facts, bans: [] }).miners > countMiners(facts).miners;
-  return areCause ? ` (${describeBans(listFullBans(facts)).join('; ')})` : '';
+  return areCause ? ' (bans keep the others apart)' : '';
 }
 
 /** Null while a quorum remains that no fault puts in doubt. */

@@ -1,5 +1,4 @@
 /** The blocks that a testnet's nodes have refused, as `testnet status` and the verdict name them. */
-import { accountName } from '../../chain/protocol/accounts.ts';
 import { listNames } from '../../platform/util/list-names.ts';
 
 /** One node's refusal. `author` is a member id. */
@@ -25,11 +24,11 @@ export interface TestnetRefusal {
 /** Makes one entry for each block. The lowest comes first, because later disagreements may follow from it. */
 export function groupRefusals(
   refusals: readonly NodeRefusal[],
-  homes: readonly { name: string; member: number | null }[],
+  homes: readonly { name: string; member: string | null }[],
 ): TestnetRefusal[] {
   const groups = [...Map.groupBy(refusals, ({ hash }) => hash).values()].map((alike) => {
     const { height, hash, author, rule } = alike[0]!;
-    const miner = homes.find(({ member }) => member !== null && accountName(member) === author)?.name ?? null;
+    const miner = homes.find(({ member }) => member === author)?.name ?? null;
     return { height, hash, miner, author, rule, nodes: [...new Set(alike.map(({ node }) => node))].sort() };
   });
   return groups.sort((a, b) => a.height - b.height || b.nodes.length - a.nodes.length);

@@ -90,8 +90,8 @@ describe('the faults of a testnet', () => {
     ];
 
     expect(describeFaults(nodes, { ...NONE, bans })).toEqual([
-      'banned by the owner: d on a, c',
-      'banned automatically: c on a',
+      'd banned by the owners of a, c',
+      'c banned automatically by a',
     ]);
     expect(listActiveFaults(nodes, { ...NONE, bans })).toEqual([
       { kind: 'ban', nodes: ['a', 'c', 'd'] },

@@ -86,13 +86,28 @@ it.each([
 
 it('gives healed nodes 15 block spacings to agree', async () => {
   const nodes = ['a', 'b'].map((hash) => ({ name: hash, state: 'up', roles: [], hash }));
-  const apart = { nodes, groups: [['a', 'b']], branches: [], faults: [] };
+  const apart = { nodes, groups: [['a', 'b']], branches: [], faults: [], findings: [] };
   vi.spyOn(survey, 'createSurvey').mockReturnValue(async () => apart);
 
   expect((await runTyped('testnet heal --wait')).err).toContain(
     'advance the clock: wattmesh testnet advance',
   );
   expect(passed.chain).toBe(30);
+});
+
+it('ends a heal without an advance once the bans of a disagreement return', async () => {
+  const apart = { nodes: [], groups: [], branches: [], faults: [], findings: [] };
+  const findings = [{ kind: 'refusal', text: 'n03 refused block 20', outlastsHeal: true }];
+  const look = vi
+    .fn()
+    .mockResolvedValueOnce(apart)
+    .mockResolvedValue({ ...apart, findings });
+  vi.spyOn(survey, 'createSurvey').mockReturnValue(look);
+
+  expect((await runTyped('testnet heal --wait')).err).toMatch(
+    /cannot bring the nodes.*\nn03 refused block 20/,
+  );
+  expect(passed.chain).toBe(0);
 });
 
 it('a report takes no time, and names the advance after which its steps are final', async () => {

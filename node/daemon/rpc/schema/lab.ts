@@ -1,6 +1,7 @@
 /** `lab_*`: the testnet that a node belongs to, and faults imposed on it. */
 import * as z from 'zod';
 import { accountName, hash, ms, text, uint, uint32 } from './common.ts';
+import { trafficRates } from './lab-status.ts';
 import { method } from './method.ts';
 import { NODE_ROLES } from './node.ts';
 import { SAMPLE_HASH } from './samples.ts';
@@ -66,6 +67,28 @@ function labNode() {
       .optional()
       .describe('version and build id, such as 1.2.0+9f8e7d6c; absent unless it is up'),
     peers: z.array(z.strictObject({ peerId: text(100), mesh: z.boolean(), rttMs: uint().nullable() })),
+    gossip: z
+      .strictObject({
+        ownBlocksMs: z
+          .int()
+          .nullable()
+          .describe(
+            "median chain time from the discovery of its last 5 blocks to their arrival by gossip; across machines, with their clocks' errors; null: not known",
+          ),
+        otherBlocksMs: z.int().nullable().describe('the same for the last 21 blocks that it received'),
+        ...trafficRates(),
+      })
+      .optional()
+      .describe('absent unless it is up, and has lab_getStatus'),
+  });
+}
+
+function finding() {
+  return z.strictObject({
+    kind: z.enum(['refusal', 'stuck', 'slow']),
+    nodes: z.array(nodeName()).describe('those that refused a block, are stuck, or are slow'),
+    text: text(8000).describe('the line of "testnet status"'),
+    outlastsHeal: z.boolean().describe('it keeps nodes apart, and "testnet heal" cannot end it'),
   });
 }
 
@@ -131,6 +154,8 @@ function labNetwork() {
         }),
       )
       .describe('each kind of fault in force, with all the nodes that have it'),
+    findings: z.array(finding()).describe('what the nodes themselves show to be wrong, the gravest first'),
+    builds: z.array(z.string()).describe('each build and its nodes in words, if they run more than one'),
     finalityStall: finalityStall().optional().describe('present while faults stop finality, or may stop it'),
   });
 }
@@ -145,6 +170,7 @@ function position() {
 
 export type FinalityStall = z.infer<ReturnType<typeof finalityStall>>;
 export type LabNode = z.infer<ReturnType<typeof labNode>>;
+export type Finding = z.infer<ReturnType<typeof finding>>;
 export type LabGuest = LabNetwork['guests'][number];
 export type ActiveFault = LabNetwork['activeFaults'][number];
 export type LabVerb = (typeof LAB_VERBS)[number];
@@ -191,6 +217,12 @@ export const labMethods = {
             staleBlocks: 1,
             hashesPerSecond: 22_480,
             peers: [{ peerId: '12D3KooWOther', mesh: true, rttMs: 1 }],
+            gossip: {
+              ownBlocksMs: 44,
+              otherBlocksMs: 39,
+              receivedBytesPerSecond: 920,
+              sentBytesPerSecond: 1080,
+            },
           },
         ],
         guests: [],
@@ -207,6 +239,8 @@ export const labMethods = {
         finalHeight: 30,
         faults: [],
         activeFaults: [],
+        findings: [],
+        builds: [],
         verbs: [...LAB_VERBS],
       },
     }),

@@ -14,6 +14,7 @@ import { devMethods } from './dev.ts';
 import { labMethods } from './lab.ts';
 import { labActivityMethods } from './lab-activity.ts';
 import { labRecordMethods } from './lab-records.ts';
+import { labStatusMethods } from './lab-status.ts';
 import { marketMethods } from './market.ts';
 import { memberMethods } from './member.ts';
 import { meterMethods } from './meters.ts';
@@ -65,6 +66,7 @@ export const METHODS = {
   ...meterMethods,
   ...devMethods,
   ...labMethods,
+  ...labStatusMethods,
   ...labRecordMethods,
   ...labActivityMethods,
 };

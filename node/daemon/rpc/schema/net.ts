@@ -83,7 +83,7 @@ export const netMethods = {
     }),
   }),
   net_propagation: method({
-    summary: 'Get propagation delays of recent blocks from other miners',
+    summary: "Get the age of other miners' recent blocks when they became this node's tip",
     access: 'read',
     light: false,
     result: () =>
@@ -93,7 +93,7 @@ export const netMethods = {
         blocks: z
           .array(z.strictObject({ height: uint32(), hash: hash(), author: accountName(), delayMs: ms() }))
           .describe(
-            'newest first; from the header timestamp (refreshed every 250 ms) to becoming the local tip',
+            "newest first; from the header timestamp (refreshed every 250 ms) to becoming the local tip, and at least 0; it includes the error of the miner's clock",
           ),
       }),
     example: () => ({

@@ -36,7 +36,7 @@ export type NetworkHealth = z.infer<ReturnType<typeof networkHealth>>;
 
 export const SYNC_STATES = ['in-sync', 'catching-up', 'stuck'] as const;
 
-function syncReport() {
+export function syncReport() {
   return z.strictObject({
     state: z.enum(SYNC_STATES),
     cause: z
