@@ -260,7 +260,7 @@ describe.skipIf(executable === null)('operating a testnet in a browser', { timeo
 
       const answers = [await (await route.fetch()).json()].flat();
       const json = answers.map((each) =>
-        each.id === id ? { ...each, result: { ...recorded, verbs } } : each,
+        each.id === id ? { ...each, result: { ...recorded, findings: [], builds: [], verbs } } : each,
       );
       return route.fulfill({ json });
     });

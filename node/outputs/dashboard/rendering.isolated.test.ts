@@ -24,6 +24,9 @@ vi.stubGlobal('localStorage', { getItem: () => null });
 vi.stubGlobal('location', { origin: 'http://node.invalid' });
 vi.stubGlobal('navigator', { languages: ['en'] });
 
+const complete = (method, answer) =>
+  method === 'lab_getNodes' ? answer && { findings: [], builds: [], branches: [], ...answer } : answer;
+
 /** Returns the text, with a line for each paragraph, item or row. `answers` has the results by method. */
 function render(element, answers = {}) {
   const client = new QueryClient();
@@ -36,7 +39,7 @@ function render(element, answers = {}) {
   // The first pass registers the queries.
   renderToStaticMarkup(page);
   for (const { queryKey } of client.getQueryCache().getAll())
-    client.setQueryData(queryKey, answers[queryKey[1]]);
+    client.setQueryData(queryKey, complete(queryKey[1], answers[queryKey[1]]));
 
   return renderToStaticMarkup(page)
     .replace(/<\/?(?:p|li|tr|section)\b[^>]*>/g, '\n')
@@ -80,7 +83,7 @@ it("says that finality has stopped, in the banner and in the node's health", () 
 });
 
 it('expects no more final blocks once the node warns of the stall', () => {
-  const finalityStall = { isCertain: true, message: 'finality has stopped', remedy: 'start n01' };
+  const finalityStall = { isCertain: true, quorum: 0, message: 'finality has stopped', remedy: 'start n01' };
   const draw = (code) =>
     renderFrame('live', {
       lab_getNodes: { nodes: [], faults: ['n01 is down'], activeFaults: [], verbs: [], finalityStall },
@@ -225,6 +228,7 @@ it('names the remedy of a stall beside buttons that cannot end it', () => {
   const draw = (outlastsFaults) => {
     const finalityStall = {
       isCertain: true,
+      quorum: 0,
       message: 'finality has stopped',
       remedy: 'mine again',
       outlastsFaults,

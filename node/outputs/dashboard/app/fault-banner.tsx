@@ -12,6 +12,9 @@ import { useHealth } from './warnings.tsx';
 
 const text = messages.app.faults;
 
+/** The miners that remain have all voted again within about this many blocks. */
+const VOTING_BLOCKS = 24;
+
 /** In the order of their buttons. */
 const VERBS = ['skew', 'resume', 'start', 'heal'] as const;
 
@@ -21,12 +24,20 @@ interface Remedy {
   readonly act: Act;
 }
 
-function listRemedies({ activeFaults, verbs }: Testnet): Remedy[] {
+const outlastsHeal = ({ findings }: Testnet): boolean => findings.some((finding) => finding.outlastsHeal);
+
+function listRemedies(testnet: Testnet): Remedy[] {
+  const { activeFaults, verbs } = testnet;
   const listNodes = (...kinds: ActiveFault['kind'][]): string[] =>
     activeFaults.flatMap(({ kind, nodes }) => (kinds.includes(kind) ? nodes : []));
 
   const down = listNodes('down');
-  const cut = listNodes('partition', 'topology', 'black-hole', 'automatic-ban');
+  // Where the nodes disagree, their bans would return, and a wait for one chain would fail.
+  const canUnite = !outlastsHeal(testnet);
+  const cut = [
+    ...listNodes('partition', 'topology', 'black-hole'),
+    ...(canUnite ? listNodes('automatic-ban') : []),
+  ];
   const affected = {
     // Only a running node's clock can be reset.
     skew: listNodes('skew').filter((name) => !down.includes(name)),
@@ -38,7 +49,7 @@ function listRemedies({ activeFaults, verbs }: Testnet): Remedy[] {
   return VERBS.filter((verb) => verbs.includes(verb) && affected[verb].length > 0).map((verb) => ({
     verb,
     label: text.remedies[verb](affected[verb]),
-    act: verb === 'heal' ? { verb, wait: cut.length > 0 } : { verb, nodes: affected[verb] },
+    act: verb === 'heal' ? { verb, wait: canUnite && cut.length > 0 } : { verb, nodes: affected[verb] },
   }));
 }
 
@@ -61,6 +72,12 @@ function useVisited(): [readonly Remedy[], (remedy: Remedy) => void] {
   return [visited, (remedy) => setVisited([remedy, ...visited.filter(({ verb }) => verb !== remedy.verb)])];
 }
 
+/** Whether the newest blocks still have a quorum of miners, whose votes may make earlier ones final. */
+function hasRecentQuorum({ branches }: Testnet, quorum: number): boolean {
+  const recent = branches[0]?.blocks.slice(0, VOTING_BLOCKS) ?? [];
+  return new Set(recent.map(({ author }) => author)).size >= quorum;
+}
+
 /** Whether the node warns of a stall. By then, the votes from before the fault are used up. */
 function useHasStalled(): boolean {
   const { data } = useHealth();
@@ -68,17 +85,19 @@ function useHasStalled(): boolean {
 }
 
 function listSentences(testnet: Testnet, hasButtons: boolean, hasStalled: boolean): string[] {
-  const { faults, finalityStall: stall } = testnet;
+  const { finalityStall: stall, findings } = testnet;
+  const faults = [...testnet.faults, ...findings.map((finding) => finding.text)];
   if (stall === undefined) return faults;
 
   const buttonsSuffice = hasButtons && !stall.outlastsFaults;
   const notice = buttonsSuffice ? stall.message : `${stall.message}; ${stall.remedy}`;
-  return stall.isCertain && !hasStalled ? [...faults, notice, text.stillFinal] : [...faults, notice];
+  const mayFinalise = stall.isCertain && !hasStalled && hasRecentQuorum(testnet, stall.quorum);
+  return mayFinalise ? [...faults, notice, text.stillFinal] : [...faults, notice];
 }
 
 /** With `keepsPlace`, it also shows without faults and has room for several, so that nothing below it moves. */
 export function FaultBanner({ keepsPlace = false }: { keepsPlace?: boolean }) {
-  const testnet = useTestnet().data;
+  const { data: testnet, isError } = useTestnet();
   const isStoppingSelf = useIsStoppingSelf();
   const hasStalled = useHasStalled();
   const [visited, visit] = useVisited();
@@ -91,8 +110,12 @@ export function FaultBanner({ keepsPlace = false }: { keepsPlace?: boolean }) {
     : listSentences(testnet, remedies.length > 0, hasStalled);
   if (faults.length === 0 && !keepsPlace && visited.length === 0) return null;
 
+  const calm = isError ? text.notKnown : text.none(testnet.nodes.length);
+  const sentences = [...(faults.length === 0 ? [calm] : faults), ...testnet.builds];
+  const classes = [faults.length > 0 && 'bad faults', keepsPlace && 'kept', outlastsHeal(testnet) && 'long'];
+
   return (
-    <div className={`notice banner${faults.length > 0 ? ' bad faults' : ''}${keepsPlace ? ' kept' : ''}`}>
+    <div className={['notice banner', ...classes].filter(Boolean).join(' ')}>
       <div className="remedies">
         {shown.map((remedy) => (
           <ActionButton
@@ -109,7 +132,7 @@ export function FaultBanner({ keepsPlace = false }: { keepsPlace?: boolean }) {
         ))}
       </div>
       <section aria-label={text.title}>
-        {faults.length === 0 ? text.none(testnet.nodes.length) : faults.map(toSentence).join(' ')}{' '}
+        {sentences.map(toSentence).join(' ')}{' '}
         {!keepsPlace && <Link href="/network">{messages.network.see}</Link>}
       </section>
     </div>

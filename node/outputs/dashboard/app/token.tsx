@@ -3,6 +3,7 @@ import { useRef, useSyncExternalStore } from 'react';
 import { messages } from '../messages.ts';
 import { useEnding } from '../rpc/ended.ts';
 import { useRpc } from '../rpc/queries.ts';
+import { setLinkRefused } from '../rpc/read-key.ts';
 import { onToken, readTokenState, setToken, type TokenState } from '../rpc/token.ts';
 
 const text = messages.app.token;
@@ -22,7 +23,10 @@ export function TokenInput() {
 
   // Only "Forget" deletes a token, and only a whole one replaces it: keyboard users pass through this field.
   const takeInput = (typed: string) => {
-    if (typed.length >= (state === 'given' ? TOKEN_LENGTH : 1)) setToken(typed);
+    if (typed.length < (state === 'given' ? TOKEN_LENGTH : 1)) return;
+
+    setToken(typed);
+    setLinkRefused(false);
   };
   const forget = () => {
     setToken('');

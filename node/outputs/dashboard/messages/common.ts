@@ -110,6 +110,7 @@ export const app = {
     none: (nodes: number) =>
       `No faults. ${nodes === 1 ? 'The only node is running' : `All ${nodes} nodes are running and connected`}.`,
     unknown: (node: string) => `${node} serves this page and is being stopped, so the faults are unknown.`,
+    notKnown: 'The faults are not known, because the last request failed.',
     stillFinal: 'Blocks from before the fault can still become final.',
     remedies: {
       heal: () => 'Heal',

@@ -32,6 +32,8 @@ export const nodes = {
     'automatic-ban': 'link cut by an automatic ban',
     skew: 'clock skewed',
   },
+  findingKinds: { refusal: 'refused a block', stuck: 'stuck', slow: 'far slower than the others' },
+  sharesProcess: 'A node that shares its process with others cannot be paused.',
   /** For the picture, which has little room. */
   faultMarks: {
     partition: 'split',

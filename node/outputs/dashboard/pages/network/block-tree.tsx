@@ -11,7 +11,7 @@ import { useSize } from '../../charts/size.ts';
 import { count } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import { chooseTone } from './marks.tsx';
-import { isParent, isWhole, type Lane, layOutTree, type Row } from './tree-layout.ts';
+import { findFinalHeight, isParent, isWhole, type Lane, layOutTree, type Row } from './tree-layout.ts';
 
 const text = messages.network;
 /** Sizes in em. */
@@ -32,7 +32,6 @@ interface Grid {
   readonly left: number;
   readonly laneWidth: number;
   readonly rowHeight: number;
-  readonly finalHeight: number;
   /** The highest block that all nodes have. */
   readonly commonHeight: number;
   nameMiner(author: string | null): string;
@@ -65,7 +64,8 @@ function describeLanes(lanes: readonly Lane[], nodes: readonly LabNode[]): Legen
   });
 }
 
-export function BlockTree({ network: { branches, nodes, finalHeight } }: { network: LabNetwork }) {
+export function BlockTree({ network }: { network: LabNetwork }) {
+  const { branches, nodes, finalHeight } = network;
   const { ref, size } = useSize<HTMLDivElement>();
   const { rows, lanes } = layOutTree(branches, finalHeight);
   const left = (FINAL_MARK_WIDTH + DIGIT_WIDTH * String(rows[0]!.high).length) * size.em;
@@ -77,7 +77,6 @@ export function BlockTree({ network: { branches, nodes, finalHeight } }: { netwo
     left,
     laneWidth: (size.width - left) / Math.max(MIN_LANES, ...lanes.map(({ lane }) => lane + 1)),
     rowHeight: size.em * Math.min(MAX_ROW_HEIGHT, HEIGHT / rows.length),
-    finalHeight,
     commonHeight: Math.min(...forks),
     nameMiner: (author) =>
       (author && nodes.find(({ member }) => member === author)?.name) ?? author ?? text.unknownMiner,
@@ -125,7 +124,13 @@ export function BlockTree({ network: { branches, nodes, finalHeight } }: { netwo
           {/* A branch is drawn before the one that it leaves, whose block then covers the end of its line. */}
           {lanes
             .map((lane, i) => (
-              <Branch key={lane.branch.blocks.at(-1)!.hash} grid={grid} lane={lane} index={i} />
+              <Branch
+                key={lane.branch.blocks.at(-1)!.hash}
+                grid={grid}
+                lane={lane}
+                index={i}
+                finalHeight={findFinalHeight(lane.branch, network)}
+              />
             ))
             .reverse()}
         </svg>
@@ -139,12 +144,14 @@ function Branch({
   grid,
   lane: { branch, lane, tipHeight },
   index,
+  finalHeight,
 }: {
   grid: Grid;
   lane: Lane;
   index: number;
+  finalHeight: number;
 }) {
-  const { rows, lanes, laneWidth, rowHeight, finalHeight, commonHeight } = grid;
+  const { rows, lanes, laneWidth, rowHeight, commonHeight } = grid;
   const { fork, dropped, race, blocks } = branch;
   const x = findX(grid, lane);
   const lowest = fork === null ? 0 : fork.height + 1;
@@ -162,7 +169,7 @@ function Branch({
     const isBox = block !== undefined || (dropped && high === low);
     const miner = high === 0 ? text.genesis : grid.nameMiner(block?.author ?? null);
     const label = isBox ? miner : text.moreBlocks(count(high - low + 1));
-    const isFinal = !dropped && high <= finalHeight;
+    const isFinal = high <= finalHeight;
     const isCommon = !dropped && Number.isFinite(commonHeight) && high <= commonHeight;
     const width = (isBox ? 0.86 : 0.98) * laneWidth;
 

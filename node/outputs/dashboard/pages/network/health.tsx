@@ -1,8 +1,9 @@
 /** Health of this node: its own checks, its meter broker and the oracles. */
 import type { Result } from '../../../../daemon/rpc/schema/methods.ts';
-import { Await, Table } from '../../app/parts.tsx';
+import { Await, describeFailure, Table } from '../../app/parts.tsx';
 import { calendar, count } from '../../format.ts';
 import { messages } from '../../messages.ts';
+import type { RpcFailure } from '../../rpc/client.ts';
 import { useRpc } from '../../rpc/queries.ts';
 import { useTestnet } from '../../rpc/testnet.ts';
 import { DETAILS_PACE } from './details-pace.ts';
@@ -16,7 +17,15 @@ interface Check {
   readonly isWaiting?: boolean;
   /** It works, but a fault may stop it. */
   readonly isAtRisk?: boolean;
+  /** Its request is loading, or has failed. */
+  readonly isUnknown?: boolean;
   readonly detail: string;
+}
+
+/** Stands in for a check without an answer. A node that lacks the component has no row for it. */
+function markUnknown(name: string, error: RpcFailure | null): Check[] {
+  if (error?.code === 'LIGHT_DISABLED') return [];
+  return [{ name, ok: true, isUnknown: true, detail: error === null ? '' : describeFailure(error) }];
 }
 
 export function Health() {
@@ -64,10 +73,12 @@ export function Health() {
 
 function summarise(checks: readonly Check[]): string {
   if (checks.some(({ ok, isAtRisk }) => !ok || isAtRisk)) return text.readyButFailing;
+  if (checks.some(({ isUnknown }) => isUnknown)) return text.readyAsKnown;
   return checks.some(({ isWaiting }) => isWaiting) ? text.readyAndWaiting : text.ready;
 }
 
-function State({ ok, isWaiting, isAtRisk }: Check) {
+function State({ ok, isWaiting, isAtRisk, isUnknown }: Check) {
+  if (isUnknown) return <span className="state quiet">{text.unknown}</span>;
   if (isAtRisk) return <span className="state down">{text.atRisk}</span>;
   if (isWaiting) return <span className="state quiet">{text.waits}</span>;
   return <span className={ok ? 'state up' : 'state down'}>{ok ? text.works : text.fails}</span>;
@@ -90,14 +101,15 @@ function checkMeters(meters: Result<'meters_list'>['meters']): Check {
 }
 
 function useMeterChecks(): Check[] {
-  const { data } = useRpc('meters_list', {}, DETAILS_PACE);
-  if (data === undefined || data.broker === null) return [];
+  const { data, error } = useRpc('meters_list', {}, DETAILS_PACE);
+  if (data === undefined) return markUnknown('meters', error);
+  if (data.broker === null) return [];
   return [{ name: 'broker', ok: data.isConnected, detail: data.broker }, checkMeters(data.meters)];
 }
 
 /** Checks the observations of the newest cleared step, since the delivering step may not be cleared yet. */
 function useOracleChecks(): Check[] {
-  const { data: now } = useRpc('market_getStep', {}, DETAILS_PACE);
+  const { data: now, error } = useRpc('market_getStep', {}, DETAILS_PACE);
   const waits = now !== undefined && now.isObserved === null && now.step > 0;
   const before = useRpc(
     'market_getStep',
@@ -105,7 +117,7 @@ function useOracleChecks(): Check[] {
     { ...DETAILS_PACE, enabled: waits },
   );
   const step = waits ? before.data : now;
-  if (step === undefined) return [];
+  if (step === undefined) return markUnknown('oracles', waits ? before.error : error);
   if (step.isObserved === null) return [{ name: 'oracles', ok: true, detail: text.notCleared }];
 
   const detail = step.isObserved ? text.observed(count(step.step)) : text.notObserved(count(step.step));

@@ -10,14 +10,15 @@ import { nodes as controls } from '../../messages/nodes.ts';
 import { messages } from '../../messages.ts';
 import { useEnding } from '../../rpc/ended.ts';
 import { useRpc } from '../../rpc/queries.ts';
-import { useTestnet } from '../../rpc/testnet.ts';
+import { isOutsideTestnet, useTestnet } from '../../rpc/testnet.ts';
 import { SeedsPanel } from '../seeds/seeds.tsx';
+import { BlockAges } from './block-ages.tsx';
 import { DETAILS_PACE } from './details-pace.ts';
+import { GossipTable } from './gossip.tsx';
 import { GuestPanel, nameGuests } from './guests.tsx';
 import { Health } from './health.tsx';
 import { Miners } from './miners.tsx';
 import { NetworkPictures } from './pictures.tsx';
-import { Propagation } from './propagation.tsx';
 import { useSelection } from './selection.ts';
 import { NodeTable } from './testnet-nodes.tsx';
 import { Toolbar } from './toolbar.tsx';
@@ -25,7 +26,7 @@ import { Toolbar } from './toolbar.tsx';
 const text = messages.network;
 
 export default function NetworkPage() {
-  const testnet = useTestnet().data;
+  const { data: testnet, error } = useTestnet();
   const hasEnded = useEnding() !== undefined;
   const known = testnet === undefined ? [] : [...testnet.nodes, ...nameGuests(testnet)];
   const selection = useSelection(known.map(({ name }) => name));
@@ -58,9 +59,16 @@ export default function NetworkPage() {
             <Panel title={text.health}>
               <Health />
             </Panel>
-            <Panel title={text.propagation}>
-              <Propagation />
-            </Panel>
+            {testnet && (
+              <Panel title={text.gossip.title}>
+                <GossipTable testnet={testnet} />
+              </Panel>
+            )}
+            {isOutsideTestnet(error) && (
+              <Panel title={text.ages}>
+                <BlockAges />
+              </Panel>
+            )}
             <SeedsPanel />
           </>
         )}

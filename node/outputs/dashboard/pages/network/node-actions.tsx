@@ -26,15 +26,17 @@ const MAX_OTHERS = 4;
 const takesNodeAway = (verb: Verb): verb is RiskyVerb =>
   verb === 'kill' || verb === 'pause' || verb === 'corrupt';
 
-function fits(verb: Verb, node: LabNode, { nodes, activeFaults }: Testnet): boolean {
+export const sharesProcess = (node: LabNode, { nodes }: Testnet): boolean =>
+  node.pid !== null && nodes.some((other) => other !== node && other.pid === node.pid);
+
+function fits(verb: Verb, node: LabNode, testnet: Testnet): boolean {
   const runs = node.state !== 'down';
-  const hasIt = activeFaults.some((fault) => fault.kind === verb && fault.nodes.includes(node.name));
-  const sharesProcess = nodes.some((other) => other !== node && other.pid === node.pid);
+  const hasIt = testnet.activeFaults.some((fault) => fault.kind === verb && fault.nodes.includes(node.name));
 
   const rules: Record<Verb, boolean> = {
     kill: runs,
     start: !runs,
-    pause: runs && !node.paused && !sharesProcess,
+    pause: runs && !node.paused && !sharesProcess(node, testnet),
     resume: node.paused,
     partition: true,
     slow: !hasIt,
@@ -50,6 +52,12 @@ function listTargets(verb: Verb, names: readonly string[], testnet: Testnet): st
   // A partition needs two sides.
   if (verb === 'partition' && targets.length === testnet.nodes.length) return [];
   return targets.map(({ name }) => name);
+}
+
+/** Says why Pause leaves out a selected node, which nothing else shows. */
+function chooseHint(verb: Verb, names: readonly string[], testnet: Testnet): string {
+  const isShared = testnet.nodes.some((node) => names.includes(node.name) && sharesProcess(node, testnet));
+  return verb === 'pause' && isShared ? text.sharesProcess : text.verbs[verb].hint;
 }
 
 /** How to bring the nodes back after a verb; undefined if they return by themselves. */
@@ -95,7 +103,7 @@ export function NodeActions({ testnet, selection }: { testnet: Testnet; selectio
       <ActionButton
         key={verb}
         actionId={verb}
-        title={text.verbs[verb].hint}
+        title={chooseHint(verb, selection.names, testnet)}
         isAvailable={targets.length > 0}
         onClick={() => (needsWarning ? setAsked(verb) : run(verb))}
       >

@@ -7,8 +7,8 @@ import { nodes as text } from '../../messages/nodes.ts';
 import { messages } from '../../messages.ts';
 import type { Testnet } from '../../rpc/testnet.ts';
 import { type Graph, listPeers } from './graph.ts';
-import { readCondition } from './marks.tsx';
-import { NodeActions } from './node-actions.tsx';
+import { NodeState } from './marks.tsx';
+import { NodeActions, sharesProcess } from './node-actions.tsx';
 import type { Selection } from './selection.ts';
 import { TipLink } from './testnet-nodes.tsx';
 
@@ -62,10 +62,12 @@ export function NodePanel({ testnet, graph, selection }: NodePanelProps) {
 function NodeFacts({ testnet, graph, name }: { testnet: Testnet; graph: Graph; name: string }) {
   const node = testnet.nodes.find((each) => each.name === name);
   const peers = listPeers(graph, name);
+  // A node that does not answer may have links that nobody reports.
+  const noPeers = node?.state === 'silent' ? '–' : text.none;
   const peerRow = (
     <>
       <dt>{words.peersShort}</dt>
-      <dd>{peers.length === 0 ? text.none : `${peers.length}: ${peers.join(', ')}`}</dd>
+      <dd>{peers.length === 0 ? noPeers : `${peers.length}: ${peers.join(', ')}`}</dd>
     </>
   );
 
@@ -80,6 +82,11 @@ function NodeFacts({ testnet, graph, name }: { testnet: Testnet; graph: Graph; n
   }
 
   const faults = testnet.activeFaults.filter(({ nodes }) => nodes.includes(name));
+  const findings = testnet.findings.filter(({ nodes }) => nodes.includes(name));
+  const problems = [
+    ...faults.map(({ kind }) => text.faultKinds[kind]),
+    ...findings.map(({ kind }) => text.findingKinds[kind]),
+  ];
   const isLinked = listOthers(testnet).includes(node);
 
   return (
@@ -93,12 +100,15 @@ function NodeFacts({ testnet, graph, name }: { testnet: Testnet; graph: Graph; n
             </small>
           )}
         </span>{' '}
-        <span className={`state ${node.state}`}>{words.states[readCondition(node)]}</span>
+        <NodeState network={testnet} node={node} />
       </h3>
       <p>
         {isLinked && <a href={`${node.url}/network`}>{text.openDashboard(name)}</a>}
         {name === testnet.self && text.servesPage}
       </p>
+      {testnet.verbs.includes('pause') && sharesProcess(node, testnet) && (
+        <p className="quiet">{text.sharesProcess}</p>
+      )}
       <dl>
         <dt>{words.roles}</dt>
         <dd>{node.roles.join(', ') || text.none}</dd>
@@ -110,7 +120,7 @@ function NodeFacts({ testnet, graph, name }: { testnet: Testnet; graph: Graph; n
           <TipLink testnet={testnet} node={node} />
         </dd>
         <dt>{text.faults}</dt>
-        <dd>{faults.map(({ kind }) => text.faultKinds[kind]).join(', ') || text.none}</dd>
+        <dd>{problems.join(', ') || text.none}</dd>
         {peerRow}
       </dl>
     </>

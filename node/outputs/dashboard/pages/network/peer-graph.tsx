@@ -81,7 +81,11 @@ export function PeerGraph({ graph, note, selection }: { graph: Graph; note: stri
             cell: ({ name }) => groups.findIndex((group) => group.includes(name)) + 1 || '–',
           },
           { title: text.height, numeric: true, cell: (node) => count(node.height) },
-          { title: text.links, numeric: true, cell: ({ name }) => count(countLinks(name)) },
+          {
+            title: text.links,
+            numeric: true,
+            cell: ({ name, condition }) => count(condition === 'up' ? countLinks(name) : null),
+          },
         ]}
       >
         <svg

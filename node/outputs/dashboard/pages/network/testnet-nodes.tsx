@@ -6,7 +6,7 @@ import { ledgerHref } from '../../app/urls.ts';
 import { count, shortHash } from '../../format.ts';
 import { messages } from '../../messages.ts';
 import type { Testnet } from '../../rpc/testnet.ts';
-import { readCondition } from './marks.tsx';
+import { NodeState } from './marks.tsx';
 
 const text = messages.network;
 
@@ -52,11 +52,7 @@ export function NodeTable({ testnet, onChoose }: { testnet: Testnet; onChoose: (
         },
         {
           title: text.state,
-          cell: (node) => (
-            <span className={`state ${node.state}`} data-state={node.state}>
-              {text.states[readCondition(node)]}
-            </span>
-          ),
+          cell: (node) => <NodeState network={testnet} node={node} />,
         },
         {
           title: messages.market.member,
@@ -70,7 +66,11 @@ export function NodeTable({ testnet, onChoose }: { testnet: Testnet; onChoose: (
           cell: (node) => <TipLink testnet={testnet} node={node} />,
         },
         { title: text.final, numeric: true, cell: ({ finalHeight }) => count(finalHeight) },
-        { title: text.peersShort, numeric: true, cell: ({ peers }) => count(peers.length) },
+        {
+          title: text.peersShort,
+          numeric: true,
+          cell: ({ state, peers }) => count(state === 'up' ? peers.length : null),
+        },
         { title: text.reorgs, numeric: true, cell: ({ reorgs }) => count(reorgs) },
       ]}
     />

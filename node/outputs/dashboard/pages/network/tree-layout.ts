@@ -1,5 +1,5 @@
 /** Lays out a testnet's branches: a row for each height, newest first, and a lane for each branch. */
-import type { LabBranch } from '../../../../daemon/rpc/schema/lab.ts';
+import type { LabBranch, LabNetwork } from '../../../../daemon/rpc/schema/lab.ts';
 
 /** The heights from `high` down to `low`; several share a row if there is no room for each. */
 export interface Row {
@@ -59,6 +59,22 @@ const findTop = ({ dropped, blocks }: LabBranch): number => (dropped ? blocks[0]
 
 export function isParent({ blocks }: LabBranch, { fork }: LabBranch): boolean {
   return blocks.some(({ hash }) => hash === fork?.hash);
+}
+
+/**
+ * The highest block of a branch that some node holds final. The followers of a branch that leaves it share its blocks
+ * only up to the fork.
+ */
+export function findFinalHeight(branch: LabBranch, network: LabNetwork): number {
+  if (branch.dropped) return -1;
+
+  const followers = network.nodes.filter(({ name }) => branch.nodes.includes(name));
+  const children = network.branches.filter((other) => isParent(branch, other));
+  return Math.max(
+    -1,
+    ...followers.flatMap(({ finalHeight }) => finalHeight ?? []),
+    ...children.map((child) => Math.min(findForkHeight(child), findFinalHeight(child, network))),
+  );
 }
 
 /**

@@ -1,4 +1,4 @@
-/** Propagation delay of other miners' blocks to this node. */
+/** The age of other miners' blocks when they reach this node. Only a testnet knows when a block was found. */
 import { AccountLink, Await, HashLink } from '../../app/parts.tsx';
 import { countAxis, DURATION_AXIS } from '../../charts/axis.ts';
 import { Chart } from '../../charts/chart.tsx';
@@ -10,10 +10,10 @@ import { DETAILS_PACE } from './details-pace.ts';
 
 const text = messages.network;
 
-export function Propagation() {
-  const propagation = useRpc('net_propagation', {}, DETAILS_PACE);
+export function BlockAges() {
+  const ages = useRpc('net_propagation', {}, DETAILS_PACE);
   return (
-    <Await query={propagation}>
+    <Await query={ages}>
       {({ blocks, medianMs, slowestMs }) => {
         if (medianMs === null || slowestMs === null) return <p className="quiet">{text.noArrivals}</p>;
         return (
@@ -24,14 +24,14 @@ export function Propagation() {
               { title: text.height, numeric: true, cell: ({ height }) => count(height) },
               { title: messages.ledger.hash, cell: ({ hash }) => <HashLink what="block" hash={hash} /> },
               { title: messages.ledger.author, cell: ({ author }) => <AccountLink account={author} /> },
-              { title: text.delay, numeric: true, cell: ({ delayMs }) => duration(delayMs) },
+              { title: text.age, numeric: true, cell: ({ delayMs }) => duration(delayMs) },
             ]}
           >
             <Lines
-              label={text.propagation}
+              label={text.ages}
               series={[
                 {
-                  name: text.delay,
+                  name: text.age,
                   colour: 'var(--tone-3)',
                   shape: 'dots',
                   points: blocks.map(({ height, delayMs }) => ({ x: height, y: delayMs })).reverse(),
