@@ -1,15 +1,33 @@
 /** Amounts of money in the cells of lists and bank tables. */
 import { hasMinorUnit } from '../../chain/protocol/locale.ts';
-import { parseNumber } from '../../inputs/tables/numbers.ts';
+import { type DecimalMark, parseNumber } from '../../inputs/tables/numbers.ts';
 import { roundAsShown } from '../../inputs/tables/shown-numbers.ts';
-import { type Row, TableError, textAt } from '../../inputs/tables/table.ts';
+import { type Cell, type Row, TableError, textAt } from '../../inputs/tables/table.ts';
 import { scaleOfCurrency } from '../../inputs/tariffs/currencies.ts';
 
 /** Times the currency's scale. */
 const MAX_AMOUNT = 1_000_000;
 
-/** Either decimal mark is accepted. `1,250` could be either, and is null unless the currency has no decimals. */
-function parseCents(text: string, currency: string): number | null {
+function showsMark(cell: Cell | undefined, mark: DecimalMark): boolean {
+  // A workbook's number has no thousands separator, so its point is a decimal mark.
+  if (typeof cell !== 'string') return mark === 'point' && cell !== undefined && !Number.isInteger(cell);
+
+  const other = mark === 'point' ? 'comma' : 'point';
+  return Number.isFinite(parseNumber(cell, mark)) && Number.isNaN(parseNumber(cell, other));
+}
+
+/** The decimal mark that the amounts in these columns show. Undefined if they show both, or none. */
+export function findDecimalMark(rows: readonly Row[], columns: readonly number[]): DecimalMark | undefined {
+  const cells = rows.flatMap((row) => columns.map((column) => row.cells[column]));
+  const shown = (['point', 'comma'] as const).filter((mark) => cells.some((cell) => showsMark(cell, mark)));
+  return shown.length === 1 ? shown[0] : undefined;
+}
+
+/**
+ * Reads an amount with either decimal mark. `1.250` could have either, and is null unless the currency has no decimals,
+ * or the table's `mark` makes it a group of thousands.
+ */
+function parseCents(text: string, currency: string, mark?: DecimalMark): number | null {
   const amounts = [...new Set([parseNumber(text, 'point'), parseNumber(text, 'comma')])]
     .filter(Number.isFinite)
     .sort((a, b) => Math.abs(b) - Math.abs(a));
@@ -18,12 +36,13 @@ function parseCents(text: string, currency: string): number | null {
 
   // The error of a float grows with its size.
   const isWhole = Math.abs(exact - cents) < 1e-6 + Math.abs(exact) * 1e-15;
-  return !isWhole || (amounts.length > 1 && hasMinorUnit(currency)) ? null : cents;
+  const isGrouped = mark !== undefined && parseNumber(text, mark) === amounts[0];
+  return isWhole && (amounts.length === 1 || isGrouped || !hasMinorUnit(currency)) ? cents : null;
 }
 
-/** Throws TableError. */
-export function centsIn(row: Row, text: string, currency: string): number {
-  const cents = parseCents(text, currency);
+/** `mark` is the decimal mark of the table's other amounts. Throws TableError. */
+export function centsIn(row: Row, text: string, currency: string, mark?: DecimalMark): number {
+  const cents = parseCents(text, currency, mark);
   const remedy = 'write it with two decimals, such as 1250.00';
   if (cents === null) throw new TableError(row.line, `"${text}" is not a clear amount`, remedy);
 

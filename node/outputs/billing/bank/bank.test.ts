@@ -19,6 +19,19 @@ describe('CSV statements', () => {
   ])('reads %j', (text) => expect(amounts(csv(text))).toEqual(EXPECTED));
 
   it.each([
+    ['date;amount\n2027-03-02;-1.450\n2027-03-04;12,50', [-145_000, 1250]],
+    ['date;amount\n2027-03-02;-1,450\n2027-03-04;12.50', [-145_000, 1250]],
+    ['Datum;Soll;Haben\n02.03.2027;1.450;\n04.03.2027;;12,50', [-145_000, 1250]],
+    ['Datum;Betrag;Saldo\n02.03.2027;-1.450;550,10\n04.03.2027;12;562,10', [-145_000, 1200]],
+  ])('reads thousands by the decimal mark of the other amounts in %j', (text, expected) =>
+    expect(csv(text).transactions.map(({ cents }) => cents)).toEqual(expected),
+  );
+
+  it.each([
+    ['date;amount\n2027-03-02;-1.450\n2027-03-04;12', 'not a clear amount'],
+    ['date;amount\n2027-03-02;-1.450\n2027-03-04;12.50', 'not a clear amount'],
+    ['date;amount\n2027-03-02;-1.450\n2027-03-03;3,10\n2027-03-04;12.50', 'not a clear amount'],
+    ['date;amount;text\n2027-03-02;-1.450;12,50', 'not a clear amount'],
     ['date;S/H;amount\n2027-03-02;S;1\n2027-03-03;;0,00\n2027-03-04;;2', 'came in or went out'],
     ['date,balance\n2027-03-02,5.00', 'amount column'],
     ['date;amount\n2027-03-02;1.250', 'not a clear amount'],

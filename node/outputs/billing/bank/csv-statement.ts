@@ -1,10 +1,10 @@
 /** Reads a bank's CSV or spreadsheet export. Every cell but the date, amount and currency is searched as text. */
 import type { BankOptions } from '../../../inputs/community/file/bank-choices.ts';
 import { createOrderProver } from '../../../inputs/tables/date-order.ts';
-import { isMissing } from '../../../inputs/tables/numbers.ts';
+import { type DecimalMark, isMissing } from '../../../inputs/tables/numbers.ts';
 import { type Grid, type Row, TableError, textAt, wordsOf } from '../../../inputs/tables/table.ts';
 import { sumCents } from '../cents.ts';
-import { centsIn } from '../list-amounts.ts';
+import { centsIn, findDecimalMark } from '../list-amounts.ts';
 import { readDays } from '../list-rows.ts';
 import { dropCollectiveParts, warnOfUnsignedParts } from './collective-rows.ts';
 import { isBalanceRow, isTotalRow, readBalance } from './csv-balance-rows.ts';
@@ -37,6 +37,21 @@ import { type BankStatement, type BankTransaction, hashRow } from './transaction
 const IBAN = /\b[A-Z]{2}\d\d(?: ?[A-Z\d]{4}){2,7}(?: ?[A-Z\d]{1,3})?\b/g;
 const ACCOUNT_LABEL = /^(?:iban|(?:giro)?konto(?:nummer)?|account(?: number)?|conto(?: corrente)?|compte)$/;
 
+/** A table with the decimal mark that its amounts show, by which `1.450` is read. */
+type MarkedTable = BankTable & { readonly mark: DecimalMark | undefined };
+
+const AMOUNT_ROLES = [
+  'amount',
+  'credit',
+  'debit',
+  'balance',
+  'fee',
+  'returnedAmount',
+  'returnFee',
+  'originalAmount',
+  'partAmount',
+] as const;
+
 function findOwnAccounts({ above, below, columns }: BankTable): string[] {
   const labelled = above.filter((row) => ACCOUNT_LABEL.test(wordsOf(textAt(row, 0))));
   const texts = [
@@ -52,12 +67,17 @@ function signOf(row: Row, { direction }: Columns, options: BankOptions): number 
   return options.creditSign === 'negative' ? -1 : 1;
 }
 
-const readCents = (row: Row, column: number, currency: string): number =>
-  isMissing(textAt(row, column)) ? 0 : centsIn(row, textAt(row, column), currency);
+const readCents = (row: Row, column: number, currency: string, mark: MarkedTable['mark']): number =>
+  isMissing(textAt(row, column)) ? 0 : centsIn(row, textAt(row, column), currency, mark);
 
-function signedCents(row: Row, columns: Columns, options: BankOptions, currency: string): number {
+function signedCents(
+  row: Row,
+  { columns, mark }: MarkedTable,
+  options: BankOptions,
+  currency: string,
+): number {
   const { amount, credit, debit, direction } = columns;
-  const read = (column: number) => readCents(row, column, currency);
+  const read = (column: number) => readCents(row, column, currency, mark);
   if (amount < 0) return read(credit) - Math.abs(read(debit));
 
   const cents = read(amount);
@@ -76,7 +96,7 @@ function signedCents(row: Row, columns: Columns, options: BankOptions, currency:
  * either sign, and a refund with the other. Throws TableError if neither the options nor the balances say which.
  */
 function signDebits(
-  { header, columns }: BankTable,
+  { header, columns, mark }: MarkedTable,
   entries: readonly ReadRow[],
   usualCurrency: string,
   { debitSign }: BankOptions,
@@ -84,7 +104,9 @@ function signDebits(
 ): readonly ReadRow[] {
   if (columns.amount >= 0) return entries;
 
-  const debits = entries.map(({ row, currency }) => readCents(row, columns.debit, currency ?? usualCurrency));
+  const debits = entries.map(({ row, currency }) =>
+    readCents(row, columns.debit, currency ?? usualCurrency, mark),
+  );
   const applySign = (sign: number) =>
     entries.map((entry, i) => ({ ...entry, cents: entry.cents + Math.abs(debits[i]!) - sign * debits[i]! }));
   if (debitSign !== undefined) return applySign(debitSign === 'positive' ? 1 : -1);
@@ -122,12 +144,12 @@ function isBooking(row: Row, columns: Columns): boolean {
 
 function readReturn(
   row: Row,
-  columns: Columns,
+  { columns, mark }: MarkedTable,
   { text, cents }: BankTransaction,
   currency: string,
 ): ReturnDetails {
   const readSize = (column: number): number =>
-    /[1-9]/.test(textAt(row, column)) ? Math.abs(centsIn(row, textAt(row, column), currency)) : 0;
+    /[1-9]/.test(textAt(row, column)) ? Math.abs(readCents(row, column, currency, mark)) : 0;
   const inText = readReturnText(text, cents);
   const reason = textAt(row, columns.returnReason);
   const returnedCents = readSize(columns.returnedAmount);
@@ -168,7 +190,7 @@ function findParts({ below, columns }: BankTable): Map<Row, Row[]> {
   return byEntry;
 }
 
-function readRows(table: BankTable, rows: readonly Row[], usualCurrency: string, options: BankOptions) {
+function readRows(table: MarkedTable, rows: readonly Row[], usualCurrency: string, options: BankOptions) {
   const { header, columns } = table;
   const warnings: string[] = [];
   const { days, order, isAmbiguous } = readDays(
@@ -185,7 +207,7 @@ function readRows(table: BankTable, rows: readonly Row[], usualCurrency: string,
         .replace(/^(?:€|euro)$/i, 'EUR')
         .toUpperCase() || tableCurrency;
     const date = days[i]!;
-    return { row, date, cents: signedCents(row, columns, options, currency ?? usualCurrency), currency };
+    return { row, date, cents: signedCents(row, table, options, currency ?? usualCurrency), currency };
   });
   const isOrderShown = /^\d\d?[/-]/.test(textAt(rows[0] ?? header, columns.date)) && isAmbiguous;
   // A saved order would silence the warning for later files.
@@ -193,7 +215,7 @@ function readRows(table: BankTable, rows: readonly Row[], usualCurrency: string,
 }
 
 function listTransactions(
-  table: BankTable,
+  table: MarkedTable,
   entries: readonly ReadRow[],
   usualCurrency: string,
 ): BankTransaction[] {
@@ -208,12 +230,12 @@ function listTransactions(
 
     const parts = partRows.get(row)!.map((part) => ({
       ...entry,
-      cents: Math.sign(entry.cents) * Math.abs(centsIn(part, textAt(part, partAmount), unit)),
+      cents: Math.sign(entry.cents) * Math.abs(centsIn(part, textAt(part, partAmount), unit, table.mark)),
       ...describe(part, [partAmount]),
       row: hashRow(row, part),
     }));
     if (parts.length > 0 && sumCents(parts) === entry.cents) return parts;
-    return { ...entry, ...readReturn(row, columns, entry, unit) };
+    return { ...entry, ...readReturn(row, table, entry, unit) };
   });
 }
 
@@ -297,7 +319,9 @@ export function parseCsvStatement(
   checkFilled(found, [...rows]);
 
   const direction = findDirectionColumn(found, [...rows], options);
-  const table = { ...found, columns: { ...found.columns, direction } };
+  const amountColumns = AMOUNT_ROLES.map((role) => found.columns[role]);
+  const mark = findDecimalMark(found.below, amountColumns);
+  const table = { ...found, columns: { ...found.columns, direction }, mark };
   const { entries: all, dateOrder, warnings: ofDates } = readRows(table, [...rows], usualCurrency, options);
   const others = booked.filter((row) => !rows.has(row));
   const ends = findEndBalances(table, others, (row) => signOf(row, table.columns, options));
