@@ -10,6 +10,10 @@ export interface MemberColumn {
   /** Other headings, in lower case and without spaces or accents. */
   readonly aliases: RegExp;
   readonly kind: keyof typeof CELL_READERS | 'date';
+  /** The key of another column, without which this one is not read. */
+  readonly needs?: string;
+  /** Whether it yields to another column with its key. A list may have both, because only the other was read before. */
+  readonly isFallback?: true;
 }
 
 const column = (
@@ -153,6 +157,56 @@ const COMPANY = column(
   'company|firma|firmenname|raisonsociale|societe|ragionesociale',
 );
 
+const POINT =
+  '(?:(?:zae?hl|mess)punkte?(?:id|nr|nummer|bezeichnung)?|zpn?(?:nr|nummer)?|meter(?:ingpoint)?s?(?:id|no|number)?|pod|ean|prm|pdl)';
+
+/** Headings of a metering point with one of these words for its direction, such as "Zählpunkt Einspeisung". */
+const matchPoint = (direction: string): string => `(?:${POINT}(?:${direction})|(?:${direction})${POINT})\\d?`;
+
+const FEED_IN_METER = {
+  ...column(
+    'feedInMeter',
+    'Feed-in meter',
+    'ids',
+    matchPoint(
+      '(?:ue?berschuss)?einspeis(?:e|er|ungs?)|rue?cklieferung|feedin|export|immissione|d?injecti(?:on|e)',
+    ),
+  ),
+  needs: 'meter',
+};
+
+/** Columns that only complete others. */
+const COMPANIONS: readonly MemberColumn[] = [
+  FEED_IN_METER,
+  // Austria's feed-in points are also named after generation.
+  {
+    ...FEED_IN_METER,
+    aliases: /^(?:(?:zae?hlpunkt|zp)(?:nr|nummer)?erzeug(?:ung|er)|erzeugungszae?hlpunkt)$/,
+    isFallback: true,
+  },
+  {
+    ...column(
+      'meter',
+      'Meters',
+      'ids',
+      matchPoint('(?:bezug|verbrauch)s?|import|consumption|prelievo|soutirage|afname'),
+    ),
+    needs: 'feedInMeter',
+    isFallback: true,
+  },
+  {
+    ...column(
+      'mandate.signed',
+      'Mandate signed',
+      'date',
+      'dat(?:um|e|a)(?:de[ls]?|du|of)?(?:sepa)?(?:lastschrift)?mandat(?:[eos]|es)?(?:sepa)?',
+      '(?:sepa)?(?:lastschrift)?mandat[es]?(?:datum|date|vom|signed(?:on)?|(?:erteilt|unterschrieben)am)',
+    ),
+    needs: 'mandate.id',
+    isFallback: true,
+  },
+];
+
 const compact = (text: string): string => wordsOf(text).replaceAll(' ', '');
 
 const BY_NAME = new Map(
@@ -175,7 +229,7 @@ function matchHeading(heading: Cell): MemberColumn | undefined {
 
   const name = normaliseHeading(heading);
   const matches = ({ aliases }: MemberColumn) => aliases.test(name);
-  return BY_NAME.get(name) ?? [...MEMBER_COLUMNS, COMPANY].find(matches);
+  return BY_NAME.get(name) ?? [...MEMBER_COLUMNS, COMPANY, ...COMPANIONS].find(matches);
 }
 
 let lastMatch: { heading: Cell; column: MemberColumn | undefined } | undefined;

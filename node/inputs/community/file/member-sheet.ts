@@ -5,6 +5,7 @@ import { isCovered } from '../../tables/merged-cells.ts';
 import { isMissing } from '../../tables/numbers.ts';
 import { readGrid } from '../../tables/read.ts';
 import { type Cell, cleanText, type Grid, type Row, TableError, textAt } from '../../tables/table.ts';
+import { meterKey } from './billing-schema.ts';
 import type { KeyPath } from './issues.ts';
 import {
   CELL_READERS,
@@ -60,6 +61,8 @@ type Warn = (warning: string) => void;
 const IDENTIFIER_KEYS = ['number', 'mandate.id', 'vatId', 'postCode', 'houseNumber'];
 
 const TICK = /^(?:x|yes|no|ja|nein|oui|non|s[iì]|true|false|wahr|falsch|privat|private|[01jny✓✔])$/i;
+
+const NAMELESS_REMEDY = "write the member's name, or delete the row if it is a total";
 
 const joinWords = (...words: unknown[]) => words.filter(Boolean).join(' ') || undefined;
 
@@ -136,6 +139,17 @@ function readRow(
   };
 }
 
+/** Adds each row's feed-in meters to its others. An id that the list already has as a meter stays with that row alone. */
+function addFeedInMeters(rows: readonly ReadRow[]): ReadRow[] {
+  const listed = new Set(rows.flatMap(({ values }) => values.meter ?? []).map(meterKey));
+  const isFurther = (id: string) => !listed.has(meterKey(id)) && !TICK.test(id) && !/^keine?r?$/i.test(id);
+
+  return rows.map(({ values: { feedInMeter = [], ...values }, ...row }) => {
+    const meter = [...(values.meter ?? []), ...feedInMeter.filter(isFurther)];
+    return { ...row, values: meter.length > 0 ? { ...values, meter } : values };
+  });
+}
+
 function buildMember({ houseNumber, postCode, town, other, name, company, ...keys }: Values): object {
   const [street, ...lines] = [keys.address ?? []].flat();
   if (houseNumber) keys.address = [joinWords(street, houseNumber), ...lines];
@@ -206,7 +220,7 @@ export function readMemberSheet(path: string, { missing, timeZone }: SheetOption
   const warn: Warn = (warning) => void warnings.add(warning);
   const readDate = createDateReader(table, timeZone, warn);
   const read = table.rows.map((row) => readRow(table, row, readDate, warn));
-  const rows = sortRows(joinRows(table, read, warn));
+  const rows = sortRows(joinRows(table, addFeedInMeters(read), warn));
 
   const byLine = new Map(table.rows.map((row) => [row.line, row]));
   const listRows = ({ lines }: JoinedRows) => lines.map((line) => byLine.get(line)!);
@@ -219,8 +233,17 @@ export function readMemberSheet(path: string, { missing, timeZone }: SheetOption
     releasedDetails: rows.map((member) => readReleasedDetails(table, listRows(member), warn)),
     rowNotes: rows.map(({ notes }) => notes),
     warnings: [...warnings],
-    fail: (member, keyPath, ...text) =>
-      invalid(path, rows[member]!.lines[0]!, placeKey(table, keyPath), ...text),
+    fail: (member, keyPath, problem, remedy) => {
+      const { lines, values } = rows[member]!;
+      const isNameless = keyPath[0] === 'name' && values.name === undefined;
+      return invalid(
+        path,
+        lines[0]!,
+        placeKey(table, keyPath),
+        problem,
+        isNameless ? NAMELESS_REMEDY : remedy,
+      );
+    },
   };
 }
 

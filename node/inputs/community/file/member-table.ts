@@ -23,6 +23,7 @@ export type Values = Record<string, unknown> & {
   name?: string;
   company?: string;
   meter?: string[];
+  feedInMeter?: string[];
   joined?: string;
   left?: string;
   iban?: string;
@@ -83,10 +84,19 @@ function numberRows({ rows, separator }: Grid): readonly Row[] {
 }
 
 function listColumns({ cells }: Row): Column[] {
-  return cells.flatMap((cell, index) => {
+  const known = cells.flatMap((cell, index) => {
     const column = findMemberColumn(cell);
     return column ? { ...column, index } : [];
   });
+
+  const byKey = Map.groupBy(known, ({ key }) => key);
+  const findPreferred = ({ key }: Column) =>
+    byKey.get(key)!.find((own) => !own.isFallback) ?? byKey.get(key)![0];
+  return known.filter(
+    (column) =>
+      (column.needs === undefined || byKey.has(column.needs)) &&
+      (!column.isFallback || findPreferred(column) === column),
+  );
 }
 
 type Heading = Pick<Table, 'header' | 'columns'>;
