@@ -1,6 +1,7 @@
 /**
- * Finds the entries of `fileChoices` that release 0.12.0 printed at a solar stop. They name files and the columns of one
- * direction, so they reach every meter in those files, and lack a tariff that was empty when they were saved.
+ * Finds the entries of `fileChoices` that direct columns without naming a meter or a layout, such as
+ * `{ files: "roof-*.csv", exportColumn: "Import HT" }`. They reach every meter in those files, and may lack a tariff that
+ * was empty when they were saved. Release 0.12.0 printed them for an import that follows the sun.
  */
 import type { FileChoice } from './choices.ts';
 import { isDraw, isSiblingPart } from './directions.ts';
@@ -14,13 +15,16 @@ const listNames = (columns: readonly Column[]): string[] => [...new Set(columns.
 const restoreRoles = ({ file }: FilePart, columns: readonly Column[]): Column[] =>
   columns.map(({ index }) => file.columns[index]!);
 
-/** The tariffs or phases of a column's flow that hold energy. */
+/** Lists the tariffs or phases of a column's flow that hold energy. */
 function listSiblings({ file }: FilePart, column: Column): Column[] {
   const counts = (own: Column) => own.meter === column.meter && !own.isMarked && !isZero(own);
   return file.columns.filter((own) => isSiblingPart(file, own, column) && counts(own));
 }
 
-/** The draws that stay beside an export. Even zeros make the meter seem to have two directions. */
+/**
+ * Lists the columns that stay imports when an entry turns others into an export, such as "Import NT" beside a turned
+ * "Import HT". A column of zeros counts too, because it gives the meter a second direction.
+ */
 function listUnturned(part: FilePart): Column[] {
   const draws = isDrawn(part.channel) ? part.columns : part.opposite;
   return restoreRoles(part, draws).filter(isDraw);
@@ -31,7 +35,7 @@ function namesBothDirections(entry: FileChoice): boolean {
   return named.some(isDrawn) && !named.every(isDrawn);
 }
 
-/** The entry that gives `chosen` their channel, if their headings call them a draw. */
+/** Finds the entry that gives `chosen` their channel, if their headings call them a draw. */
 function findEntry(part: FilePart, channel: Channel, chosen: readonly Column[]): MeterlessEntry | undefined {
   const key = `${channel}Column` as const;
   const entry = part.byName.findLast(
@@ -49,7 +53,7 @@ function findEntry(part: FilePart, channel: Channel, chosen: readonly Column[]):
   return { text: JSON.stringify(entry), hasOtherOptions, channel, columns, omitted };
 }
 
-/** A meter's own answer outranks such an entry, but does not bring back the columns that it omits. */
+/** Finds such an entry for a part. The meter's own answer settles it, unless the entry also omits columns. */
 export function findMeterlessEntry(part: FilePart): MeterlessEntry | undefined {
   const { channel, columns, opposite, isConfirmed } = part;
   if (channel === 'pv') return undefined;

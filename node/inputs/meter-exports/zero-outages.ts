@@ -20,7 +20,7 @@ import {
 } from './series.ts';
 import { isPower } from './units.ts';
 
-/** Netting shows on at least this many days. */
+/** The days with zeros in daylight from which a meter is taken to net its phases. */
 const MIN_NETTED_DAYS = 3;
 
 function isInDaylight({ startMs, endMs }: Period, local: (utcMs: number) => number): boolean {
@@ -31,7 +31,7 @@ function isInDaylight({ startMs, endMs }: Period, local: (utcMs: number) => numb
 
 const findDivisor = (a: number, b: number): number => (b === 0 ? a : findDivisor(b, a % b));
 
-/** The energy by which a counter moves. Behind a current transformer, that is no power of ten. */
+/** Finds the step in which a counter moves, in Wh. Behind a current transformer, that is no power of ten. */
 const findStepWh = ({ wh }: Series): number =>
   Math.min(MAX_DIGIT_WH, Array.from(wh, Math.round).reduce(findDivisor, 0) || MAX_DIGIT_WH);
 
@@ -39,13 +39,13 @@ function listOpposite({ columns }: ProfileFile, own: Column): Column[] {
   return columns.filter((column) => column.meter === own.meter && (isFeed(own) ? isDraw : isFeed)(column));
 }
 
-/** What flows the other way: in columns of that direction, or as the other sign of `compared`. */
+/** Reads what flows the other way: in columns of that direction, or as the other sign of `compared`. */
 function readOpposite(file: ProfileFile, compared: readonly Column[], isGridFlow: boolean): Series[] {
   const own = file.columns[compared[0]!.index]!;
   const unit = isPower(own.unit) ? undefined : own.unit;
   const signed = compared.map(({ index }) => file.columns[index]!).filter(({ isSigned }) => isSigned);
 
-  // PV takes nothing from a load.
+  // Only a grid meter nets its directions. A load of 300 W stays 300 W while the PV beside it generates.
   const directed = isGridFlow ? listOpposite(file, own) : [];
   return [
     ...directed.flatMap((column) => readSum(file, [column], unit) ?? []),
@@ -53,7 +53,7 @@ function readOpposite(file: ProfileFile, compared: readonly Column[], isGridFlow
   ];
 }
 
-/** The times in which `counted` lack energy that `others` have. A month's sums would hide them. */
+/** Lists the times in which `counted` lack energy that `others` have. A month's sums would hide them. */
 export function listOutages(
   file: ProfileFile,
   counted: readonly Column[],
@@ -71,30 +71,30 @@ export function listOutages(
   const areRegisters = counted.every((column) => formOf(file, column) === 'register');
 
   function lacksEnergy({ startMs, endMs }: Period): boolean {
-    // Billing reports a short gap, and can estimate it.
+    // Leave a short gap to billing, which reports it and can estimate it.
     const lackingWh = measure(other, startMs, endMs).wh;
     if (measure(own, startMs, endMs).coveredMs === 0 && lackingWh < halfDayWh) return false;
 
-    // A clock may be late, and a register a step behind. A value per interval may lose half a step each time.
+    // Allow for rounding: a clock may be late, a register a step behind, and each value half a step short.
     const roundedIntervals = areRegisters ? 0 : (endMs - startMs) / meanIntervalMs;
     const uncountedWh = (UNCOUNTED_W * (endMs - startMs)) / HOUR_MS;
     const roundingWh = stepWh * (counted.length + roundedIntervals / 2) + uncountedWh;
     const isRounding = (lagMs: number) => measure(other, startMs + lagMs, endMs + lagMs).wh <= roundingWh;
     if (endMs - startMs < HOUR_MS || LAGS.some((lag) => isRounding(lag * HOUR_MS))) return false;
 
-    // Columns that catch up afterwards have lost nothing.
+    // Accept columns that catch up afterwards, because they have lost nothing.
     const untilMs = endMs + CATCH_UP_INTERVALS * meanIntervalMs;
     const caughtUpWh = measure(own, endMs, untilMs).wh - measure(other, endMs, untilMs).wh;
     return 2 * caughtUpWh < lackingWh;
   }
 
-  // Before the first value and after the last, there is a gap, which billing reports.
+  // Look for zeros only between the first value and the last. Billing reports the rest as a gap.
   const isIdle = (time: Period) =>
     overlaps(time, periodOf(own)) && measure(own, time.startMs, time.endMs).wh === 0;
   const idle = intervalsOf(other).filter(isIdle);
   if (idle.length === 0) return [];
 
-  // A battery on one phase feeds in what the others draw, also at night.
+  // Excuse the zeros that the opposite flow explains, as when a battery on one phase feeds in what the others draw.
   const opposite = readOpposite(file, [...counted, ...others], isGridFlow);
   const measureBackWh = ({ startMs, endMs }: Period) =>
     sumBy(opposite, (series) => measure(series, startMs, endMs).wh);
@@ -103,7 +103,7 @@ export function listOutages(
   );
   const lacking = joinPeriods(unexplained).filter(lacksEnergy);
 
-  // A solar home's netted import rests on sunny days, while a phase draws what another feeds in.
+  // Excuse a solar home's zeros by day, when one phase draws what another feeds in and the meter nets them.
   const local = localClock(file.localZone);
   const sunny = lacking.filter(
     (time) => isInDaylight(time, local) && measure(other, time.startMs, time.endMs).wh < halfDayWh,
@@ -114,12 +114,12 @@ export function listOutages(
   return lacking.filter((time) => !isNetted(time));
 }
 
-/** The uncounted columns that may hold the same flow per interval: its tariffs, its phases, or its power. */
+/** Lists the uncounted columns that may hold the same flow per interval: its tariffs, its phases, or its power. */
 function listOtherForms(file: ProfileFile, counted: readonly Column[]): Column[][] {
   const own = file.columns[counted[0]!.index]!;
   const { meter, role, owner } = own;
 
-  // In a home with both directions, power that names none and is never negative may be the load.
+  // Compare only columns of the same direction. In a home with both, unsigned power that names none may be the load.
   const isOneWay = listOpposite(file, own).length === 0;
   const mayBeAlike = (column: Column) =>
     column.role === role || (isUnnamed(column) && (isOneWay || column.isSigned));
@@ -146,7 +146,7 @@ function takeExport(file: ProfileFile, column: Column): Column {
   return { ...column, values: numbersOf(column).map((value) => Math.max(0, sign * value)), isSigned: false };
 }
 
-/** A logger may write zeros while another column of the same flow goes on. Chosen columns are taken as they are. */
+/** Lists the times in which a logger wrote zeros while another column of the flow went on. Chosen columns are exempt. */
 export function listZeroOutages({ file, columns, channel }: FilePart): ZeroOutage[] {
   if (columns.every(({ statedBy }) => statedBy === 'user')) return [];
 
@@ -154,7 +154,7 @@ export function listZeroOutages({ file, columns, channel }: FilePart): ZeroOutag
   const isGridFlow = channel === 'import' || channel === 'export';
 
   return listOtherForms(file, columns).flatMap((form) => {
-    // The comparison covers only the times in which `counted` have energy, so a long outage does not disturb it.
+    // Check that both are one flow. Only times in which `counted` have energy are compared, so an outage does not count.
     const counted = columns.map(takeSide);
     const others = form.map(takeSide);
     if (!agree(file, others, counted)) return [];
