@@ -17,10 +17,11 @@ export const CALCULATIONS = {
   5: { carriesOver: true, cancelsUndelivered: true },
   6: { carriesOver: true, cancelsUndelivered: true },
   7: { carriesOver: true, cancelsUndelivered: true },
+  8: { carriesOver: true, cancelsUndelivered: true },
 } as const satisfies Record<number, CalculationRules>;
 
 export type Calculation = keyof typeof CALCULATIONS;
-export const LATEST_CALCULATION: Calculation = 7;
+export const LATEST_CALCULATION: Calculation = 8;
 
 /** What a month's result depends on, besides its steps and official data. */
 export interface Basis {

@@ -1,7 +1,7 @@
 /** User options that resolve a file's ambiguities, and the error that asks for them. */
-import { resolve, sep } from 'node:path';
+import { basename, dirname, resolve, sep } from 'node:path';
 import * as z from 'zod';
-import { isSameLayout } from '../tables/layout-name.ts';
+import { selectByLayout } from '../tables/layout-name.ts';
 import { TableError } from '../tables/table.ts';
 import { type ProfileSource, profileSourceSchema } from './source.ts';
 
@@ -68,16 +68,14 @@ export function matchesFiles(pattern: string, path: string): boolean {
 }
 
 /** The choices for one file. `getLayout` is called only if a choice names a layout. */
-export const selectChoices = (
+export function selectChoices(
   path: string,
   choices: readonly FileChoice[],
   getLayout: () => string,
-): FileChoice[] =>
-  choices.filter(
-    ({ files, layout }) =>
-      (files === undefined || matchesFiles(files, path)) &&
-      (layout === undefined || isSameLayout(layout, getLayout())),
-  );
+): FileChoice[] {
+  const own = choices.filter(({ files }) => files === undefined || matchesFiles(files, path));
+  return own.some(({ layout }) => layout !== undefined) ? selectByLayout(own, getLayout()) : own;
+}
 
 /** The options for one file: those of the source, then of each of its choices, the later first. */
 export function mergeOptions(source: ProfileSource, choices: readonly FileChoice[]): ProfileSource {
@@ -85,6 +83,10 @@ export function mergeOptions(source: ProfileSource, choices: readonly FileChoice
   const entries = [...matching, source].flatMap(Object.entries).filter(([, value]) => value !== undefined);
   return Object.fromEntries(entries) as ProfileSource;
 }
+
+/** Names a file for an entry's `files`. Other members' folders may have files of the same name. */
+export const nameWithFolder = (path: string): string =>
+  `${basename(dirname(resolve(path)))}/${basename(path)}`;
 
 /** A pattern for a file and its later downloads: dates in its path become `*`. */
 export const patternFor = (file: string): string =>

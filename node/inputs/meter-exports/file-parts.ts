@@ -1,16 +1,18 @@
 /** Applies a meter's entries to one of its files: their options, and the direction that overrules its headings. */
+import { namesLayout } from '../tables/layout-name.ts';
 import { TableError } from '../tables/table.ts';
 import type { Allocation } from './allocation.ts';
 import type { ChannelColumns } from './channels.ts';
 import { isPart, isSiblingPart } from './directions.ts';
 import type { FilePart, OpenFile, ProfileFile } from './file.ts';
 import {
-  appliesTo,
   COLUMN_KEYS,
   findConfirmedDirection,
+  hasOptions,
   isOneWay,
   type MeterChoice,
   type MeterDirection,
+  selectApplying,
 } from './meter-choices.ts';
 import { findChannel, findMeter } from './meters.ts';
 import { findRegisterFactor } from './register-factor.ts';
@@ -20,7 +22,7 @@ const OPPOSITES = { import: 'export', export: 'import', load: 'pv', pv: 'load' }
 
 const keyOf = ({ path, layoutName }: ProfileFile) => ({ path, layout: layoutName });
 
-/** A chosen tariff or phase brings the others with it, because those may have been empty when it was chosen. */
+/** Completes a chosen tariff or phase with its siblings, because those may have been empty when it was chosen. */
 function addParts(file: ProfileFile, chosen: string | string[]): string | string[] {
   const columns = file.columns.filter(({ name }) => [chosen].flat().includes(name));
   const [first] = columns;
@@ -30,7 +32,7 @@ function addParts(file: ProfileFile, chosen: string | string[]): string | string
   return [...new Set([...columns, ...siblings].map(({ name }) => name))];
 }
 
-/** Throws TableError if the file's options give the meter another factor. */
+/** Checks that the meter has one transformer factor. Throws TableError if the file's options give it another. */
 function checkOneFactor({ file, options }: OpenFile, { meter, registerFactor }: MeterChoice): void {
   const columns = file.columns.filter((own) => [own.meter, own.owner, undefined].includes(options.meter));
   const other = columns.map((own) => findRegisterFactor(file, own, options)).find(Boolean);
@@ -43,10 +45,20 @@ function checkOneFactor({ file, options }: OpenFile, { meter, registerFactor }: 
   );
 }
 
-/** A meter's entries outrank the choices for its files. Throws TableError. */
+/** Selects the meter's entries with options for a file. Those for other dates yield to an option saved for its own. */
+function selectOptions({ file, confirmed, meterChoices }: OpenFile): MeterChoice[] {
+  const isExact = (entry: Pick<MeterChoice, 'layout'>) => namesLayout(entry, file.layoutName);
+  const saved = confirmed.filter(isExact).flatMap(Object.keys);
+  const yields = ({ meter: _meter, files: _files, layout, ...options }: MeterChoice) =>
+    layout !== undefined && !isExact({ layout }) && Object.keys(options).some((key) => saved.includes(key));
+
+  return selectApplying(meterChoices.filter(hasOptions), keyOf(file)).filter((choice) => !yields(choice));
+}
+
+/** Adds a meter's entries to a file's options. They outrank the choices for its files. Throws TableError. */
 export function applyMeterChoices(opened: OpenFile): OpenFile {
-  const { file, meterChoices } = opened;
-  const own = meterChoices.filter((choice) => appliesTo(choice, keyOf(file)));
+  const { file } = opened;
+  const own = selectOptions(opened);
   if (own.length === 0) return opened;
 
   const merged: MeterChoice = Object.assign({}, ...own);
@@ -57,12 +69,13 @@ export function applyMeterChoices(opened: OpenFile): OpenFile {
     files: _files,
     layout: _layout,
     direction: _direction,
-    replacedOn: _day,
+    replacedOn: _replacedOn,
+    exportFrom: _exportFrom,
     ...chosen
   } = merged;
   for (const key of COLUMN_KEYS) if (chosen[key] !== undefined) chosen[key] = addParts(file, chosen[key]);
 
-  // A unit that was chosen for this layout may contradict its headings.
+  // Confirm a unit that was chosen for this layout, so that it stands against the headings.
   const confirmed = own.flatMap(({ layout, unit }) =>
     layout && unit ? { layout: file.layoutName, unit } : [],
   );
@@ -76,7 +89,10 @@ export function applyMeterChoices(opened: OpenFile): OpenFile {
 const listSide = (columns: ChannelColumns, isDraw: boolean): Channel[] =>
   CHANNELS.filter((channel) => isDrawn(channel) === isDraw && columns[channel].length > 0);
 
-/** The direction that an entry gives this layout, and whether the headings say the opposite. One cannot answer for two. */
+/**
+ * Finds the direction that an entry gives this layout, and whether the headings say the opposite. An entry with one
+ * direction, such as "export", is ignored for a file that has both an import and an export column.
+ */
 function judgeHeadings(
   { file, meterChoices }: OpenFile,
   columns: ChannelColumns,
@@ -100,7 +116,7 @@ function createPart(
   const registerDirection =
     isSwapped && options.registerDirection ? OPPOSITES[options.registerDirection] : options.registerDirection;
 
-  // A file's only series is read for either direction, and is not its own opposite.
+  // List the other direction's columns. A file's only series is read for either direction, so it is not among them.
   const opposite = listSide(all, !isDrawn(read.channel))
     .flatMap((channel) => all[channel])
     .filter((column) => column.isSigned || !read.columns.includes(column));
@@ -113,7 +129,7 @@ function createPart(
   };
 }
 
-/** Every channel of one meter in a file. */
+/** Lists a part for every channel of one meter in a file. */
 export function listParts(opened: OpenFile, all: ChannelColumns): FilePart[] {
   const { direction, isSwapped } = judgeHeadings(opened, all);
   const present = CHANNELS.filter((channel) => all[channel].length > 0);
@@ -136,7 +152,7 @@ function offerEntry(
   return new TableError(line, message, `${offer}. Otherwise ${remedy}`, option);
 }
 
-/** One channel of the meter that a file's options select. Throws TableError. */
+/** Finds one channel of the meter that a file's options select. Throws TableError. */
 export function findRequestedPart(given: OpenFile, flow: Channel): FilePart {
   const opened = { ...given, options: { ...given.options, isRequested: true as const } };
   const { file, options } = opened;
@@ -163,7 +179,7 @@ export function findRequestedPart(given: OpenFile, flow: Channel): FilePart {
   }
 }
 
-/** An allocation belongs to its column, whichever direction that is read as. */
+/** Swaps received and supplied energy for a column that is read in the opposite direction, because they belong to it. */
 export function directAllocation(
   allocation: Allocation | undefined,
   { channel, flow }: FilePart,

@@ -2,6 +2,7 @@
 import { sumBy } from '../../platform/util/sums.ts';
 import { HOUR_MS } from '../../platform/util/time.ts';
 import { listOf } from '../tables/table.ts';
+import { listLargerParts } from './appliances.ts';
 import type { Converted } from './convert.ts';
 import type { Column, FilePart } from './file.ts';
 import { findFirstReadingWh } from './idle-registers.ts';
@@ -23,17 +24,18 @@ import {
 } from './series.ts';
 import { listZeroOutages } from './zero-outages.ts';
 
+type Notify = (notice: string) => void;
 type Summand = Converted & Pick<FileSeries, 'form'> & { readonly column: Column };
 
 /** Tariff registers alternate, and phases run in parallel. Anything in between suggests missing readings. */
-function addColumns({ file, columns }: FilePart, parts: readonly Summand[], notices: Set<string>): Series {
+function addColumns({ columns }: FilePart, parts: readonly Summand[], notify: Notify): Series {
   const summands = parts.map(({ series }) => series);
   const sum = sumSeries(summands);
   const coveredMs = (series: Series) => measure(series, series.startMs[0]!, series.endMs.at(-1)!).coveredMs;
   const layers = sumBy(summands, coveredMs) / coveredMs(sum);
   if (layers > 1 && layers < summands.length) {
-    notices.add(
-      `${file.path}: ${listOf(columns.map(({ name }) => name))} are added; at times only some have a reading, and only those count`,
+    notify(
+      `${listOf(columns.map(({ name }) => name))} are added; at times only some have a reading, and only those count`,
     );
   }
   return sum;
@@ -62,13 +64,19 @@ export function sumFile(
   chosen: FilePart,
   summands: readonly Summand[],
   isBilled: boolean,
-  notices: Set<string>,
+  notify: Notify,
 ): FileSeries {
   const part = { ...chosen, columns: summands.map((own) => own.column) };
-  const series = addColumns(part, summands, notices);
+  const series = addColumns(part, summands, notify);
   const [{ form, column }] = summands as [Summand];
   const isUniform = summands.every((own) => own.form === form);
   const isIdle = summands.every(({ cumulative }) => cumulative) && totalWh(series) === 0;
+  const origin = describeOrigin(part, summands);
+
+  // Billing stops instead, once it knows the meter's entries.
+  if (origin.feedInTitle !== undefined && !origin.isChosen && !isBilled)
+    notify(`"${column.name}" is read as ${part.flow}, although the title says "${origin.feedInTitle}"`);
+
   const assumed = summands.filter((own) => own.form === 'assumed').map((own) => own.series);
 
   return {
@@ -77,7 +85,8 @@ export function sumFile(
     assumed,
     readingWh: findFirstReadingWh(column),
     ...(part.options.checkTotals !== false && readChecks(part, summands, series)),
-    origin: describeOrigin(part, summands),
+    ...(isBilled && { largerParts: listLargerParts(chosen) }),
+    origin,
   };
 }
 

@@ -3,15 +3,14 @@ import { readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { WattmeshError } from '../../platform/util/errors.ts';
 import { HOUR_MS } from '../../platform/util/time.ts';
-import { monthOf } from '../tables/calendar-names.ts';
 import { listOf, wordsOf } from '../tables/table.ts';
 import type { Allocation } from './allocation.ts';
 import type { ColumnUse } from './column-uses.ts';
 import type { Stamp } from './file.ts';
+import { DATA_FILE, fileKeyOf, markMembers, stemOf, undated } from './file-names.ts';
 import { type Download, type GuessedSeries, listGuessedSeries } from './guessed-directions.ts';
-import { roleNamedIn, withoutDirection } from './headings.ts';
+import { roleNamedIn } from './headings.ts';
 import {
-  appliesTo,
   bindToFiles,
   COLUMN_KEYS,
   findUsualChoice,
@@ -19,6 +18,7 @@ import {
   listFileFlows,
   type MeterChoice,
   type MeterSource,
+  selectApplying,
 } from './meter-choices.ts';
 import type { ProfileReader } from './reader.ts';
 import {
@@ -40,6 +40,8 @@ export interface FoundMeter {
   readonly id: string;
   /** The name that its files give its holder. */
   readonly holder: string | undefined;
+  /** The listed name in its files' paths, if that looks like a month's. */
+  readonly member: string | undefined;
   readonly layout: string;
   /** The same for files whose names differ only by a date or a direction; '' for one of several meters in a file. */
   readonly fileKey: string;
@@ -76,12 +78,19 @@ export interface LeftOutFile {
 
 type ReadOptions = Omit<MeterSource, 'file'>;
 
-const DATA_FILE = /(?:\.(?:csv|tsv|txt|xlsx?|ods|xml|edi|mscons|gz|zip))+$/i;
+interface FolderOptions extends ReadOptions {
+  /** For invoices: never chooses between two versions of a download. */
+  readonly isExact?: boolean;
+  /** The ids and names by which members look for their meters. */
+  readonly listed?: readonly string[];
+}
+
+/** Reports a notice about these downloads. */
+type Notify = (about: readonly Download[], notice: string) => void;
+
 const OPEN_DOCUMENT = /\.ods$/i;
 const NOT_METER_DATA = /^(?:readme|licen[cs]e|notes?|prices|weather|tariffs?)\b/i;
 const FEED_IN = /imm[ei]ss|einspeis|inje[ck]t|feed in|teruglever/;
-const DATE_OR_COPY =
-  /(?<!\d)(?:(?:\d\d[-_.]?){0,2}20[1-3]\d(?:[-_.]?\d\d?){0,2})(?!\d)|\(\d+\)|(?<![a-z])(?:q[1-4]|(?:part|week|day|month)[-_ ]?\d+|copy)(?![a-z\d])/gi;
 const MAX_DEPTH = 4;
 const MAX_NAME_LENGTH = 60;
 
@@ -97,23 +106,25 @@ function listFiles(folder: string, below = '', depth = 0): string[] {
     );
 }
 
-const stemOf = (file: string): string => basename(file).replace(DATA_FILE, '');
-const undated = (name: string): string =>
-  withoutDirection(
-    name.replace(DATE_OR_COPY, '').replace(/\p{L}{3,}/gu, (word) => (monthOf(word) > 0 ? '' : word)),
-  );
+const listOrigins = ({ channels }: Download) =>
+  Object.values(channels).flatMap(({ byFile }) => byFile.map(({ origin }) => origin!));
 
-const fileKeyOf = (file: string): string =>
-  `file ${undated(dirname(file))}/${undated(stemOf(file))}`.toLowerCase();
+function notifyInto(notices: Set<string>, { noticeLog }: ProfileReader): Notify {
+  return (about, notice) => {
+    const paths = about.flatMap(listOrigins).map(({ path }) => path);
+    notices.add(noticeLog.attribute(paths, notice));
+  };
+}
 
 /** Downloads with the same key may be of one meter. */
-function keyOf({ id, isStated, isAlone, file }: Download): string {
+function keyOf(download: Download): string {
+  const { id, isStated, isAlone } = download;
   if (isStated || (!isAlone && id !== '')) return `meter ${id}`;
-  return fileKeyOf(file);
+  return fileKeyOf(download);
 }
 
 /** "Export" or "PV" in a file name is a direction only beside a file of the same meter without that word. */
-function directed(download: Download, siblings: readonly Download[], notices: Set<string>): Download {
+function directed(download: Download, siblings: readonly Download[], notify: Notify): Download {
   const { file, channels } = download;
   if (Object.keys(channels).length > 1) return download;
   const role = roleNamedIn(stemOf(file));
@@ -127,7 +138,8 @@ function directed(download: Download, siblings: readonly Download[], notices: Se
   if (channels.import?.isDirected !== false)
     return { ...download, isDirectedByName: channel !== undefined && channel in channels };
 
-  notices.add(
+  notify(
+    [download],
     `${file} names no direction and is read as ${channel === undefined ? 'import' : `${channel}, after its file name`}`,
   );
   return {
@@ -151,6 +163,11 @@ function listOverlaps(a: Download, b: Download): [Series, Series][] {
  * if both end together, so that nothing shows which is the newer.
  */
 function contradict(a: Download, b: Download, isExact: boolean): boolean {
+  // If only one has a title that states feed-in, they may be a meter's two directions. Billing asks about that.
+  const isTitled = (own: Download) => listOrigins(own).some(({ feedInTitle }) => feedInTitle !== undefined);
+  const areDraws = !a.channels.export && !b.channels.export;
+  if (isExact && areDraws && isTitled(a) !== isTitled(b)) return false;
+
   return listOverlaps(a, b).some(([x, y]) => {
     const { conflicts, overlaps: common } = mergeSeries([x, y]);
     if (isExact && conflicts > 0 && periodOf(x).endMs === periodOf(y).endMs) return true;
@@ -168,11 +185,7 @@ function areConsecutive(downloads: readonly Download[]): boolean {
   return periods.length > 1 && periods.slice(1).every((period, i) => follows(period, periods[i]!));
 }
 
-function groupDownloads(
-  downloads: readonly Download[],
-  notices: Set<string>,
-  isExact: boolean,
-): Download[][] {
+function groupDownloads(downloads: readonly Download[], notify: Notify, isExact: boolean): Download[][] {
   const alike = Map.groupBy(downloads, (download) =>
     download.isStated || !download.isAlone ? keyOf(download) : unnumbered(keyOf(download)),
   );
@@ -181,18 +194,25 @@ function groupDownloads(
   );
   return candidates.flatMap((siblings) => {
     const groups: Download[][] = [];
-    for (const download of siblings.map((sibling) => directed(sibling, siblings, notices))) {
+    for (const download of siblings.map((sibling) => directed(sibling, siblings, notify))) {
       const group = groups.find((others) => !others.some((other) => contradict(download, other, isExact)));
       if (group === undefined) groups.push([download]);
       else group.push(download);
     }
     if (groups.length > 1) {
-      notices.add(
+      notify(
+        siblings,
         `${groups.map(([first]) => first!.file).join(', ')} differ for the same times and are read as different meters`,
       );
     }
     return groups;
   });
+}
+
+/** The first of the old downloads, and the first of the others. A notice about an old one may not be shown. */
+function findFirstOfEachAge(downloads: readonly Download[], { noticeLog }: ProfileReader): Download[] {
+  const byAge = Map.groupBy(downloads, (own) => noticeLog.isOldFile(listOrigins(own)[0]!.path));
+  return [...byAge.values()].map(([first]) => first!);
 }
 
 function flowsOf(
@@ -216,9 +236,11 @@ function flowsOf(
   const feed = isNet ? having('import', 'export') : having('export');
   const downloads = isGross ? { load: draw, pv: having('pv') } : { import: draw, export: feed };
   if (!isGross && has('pv'))
-    notices.add(
-      `${having('pv')[0]!.file}: load and PV are not used, because the flows to and from the grid are measured`,
-    );
+    for (const download of findFirstOfEachAge(having('pv'), reader))
+      notifyInto(notices, reader)(
+        [download],
+        `${download.file}: load and PV are not used, because the flows to and from the grid are measured`,
+      );
   return CHANNELS.flatMap((channel) => {
     const parts = downloads[channel] ?? [];
     if (parts.length === 0) return [];
@@ -243,13 +265,12 @@ function readAgain(
 ): Download {
   const [file] = listFileFlows([download]);
   const changesChannels = (choice: MeterChoice) =>
-    (choice.direction !== undefined || COLUMN_KEYS.some((key) => choice[key] !== undefined)) &&
-    appliesTo(choice, file!);
-  if (!options.choices?.some(changesChannels)) return download;
+    choice.direction !== undefined || COLUMN_KEYS.some((key) => choice[key] !== undefined);
+  if (selectApplying(options.choices?.filter(changesChannels) ?? [], file!).length === 0) return download;
 
   const source = { file: download.file, ...options, ...(!download.isAlone && { meter: download.id }) };
   const { channels } = reader.meters(source).meters[0]!;
-  return directed({ ...download, channels }, group, new Set());
+  return directed({ ...download, channels }, group, () => undefined);
 }
 
 function readMeter(
@@ -288,12 +309,12 @@ function readMeter(
 /** For each meter the first of its folder, file name and number that no other meter shares. */
 function namesOf(groups: readonly Download[][]): string[] {
   const choices = groups.map((group) => {
-    const { file, id, isAlone } = group[0]!;
+    const { file, id, isAlone, member = '' } = group[0]!;
     const stem = stemOf(file);
     const short = group.length > 1 ? undated(stem) : stem;
     const isNumbered = new Set(group.map(keyOf)).size > 1;
     const names = isAlone
-      ? [undated(dirname(file)), isNumbered ? unnumbered(short) : short, id, stem]
+      ? [member, undated(dirname(file)), isNumbered ? unnumbered(short) : short, id, stem]
       : [id, `${stem} ${id}`];
     return names.map((name) => name.normalize().replace(/\p{C}/gu, ' ').slice(0, MAX_NAME_LENGTH).trim());
   });
@@ -321,28 +342,27 @@ function unlessInvalid<T>(file: string, errors: Map<string, WattmeshError>, read
 }
 
 /** Portals give no .ods files, so one that repeats a download is the user's working copy. */
-function dropWorkingCopies(downloads: readonly Download[], notices: Set<string>): Download[] {
+function dropWorkingCopies(downloads: readonly Download[], notify: Notify): Download[] {
   const repeats = (copy: Download, other: Download) =>
     !OPEN_DOCUMENT.test(other.file) &&
-    (keyOf(copy) === keyOf(other) || fileKeyOf(copy.file) === fileKeyOf(other.file)) &&
+    (keyOf(copy) === keyOf(other) || fileKeyOf(copy) === fileKeyOf(other)) &&
     listOverlaps(copy, other).length > 0;
 
   return downloads.filter((copy) => {
     const original = OPEN_DOCUMENT.test(copy.file) && downloads.find((other) => repeats(copy, other));
-    if (original) notices.add(`${copy.file} is skipped: ${original.file} has readings for the same times`);
+    if (original) notify([copy], `${copy.file} is skipped: ${original.file} has readings for the same times`);
     return !original;
   });
 }
 
 /**
  * `reader` must resolve paths against `folder`. Files that cannot be read are in `leftOut`, each with a notice.
- * `isExact`, for invoices, never chooses between two versions of a download. Throws PROFILE_FILE_MISSING, and
- * PROFILE_FILE_INVALID if no file can be read.
+ * Throws PROFILE_FILE_MISSING, and PROFILE_FILE_INVALID if no file can be read.
  */
 export function findFolderMeters(
   folder: string,
   reader: ProfileReader,
-  { isExact = false, ...options }: ReadOptions & { isExact?: boolean } = {},
+  { isExact = false, listed = [], ...options }: FolderOptions = {},
 ) {
   const missing = (problem: string) =>
     new WattmeshError({
@@ -367,13 +387,17 @@ export function findFolderMeters(
     });
   });
   if (downloads.length === 0) throw [...errors.values()][0] ?? missing('holds no meter exports');
-  const groups = groupDownloads(dropWorkingCopies(downloads, notices), notices, isExact);
+
+  const notify = notifyInto(notices, reader);
+  const groups = groupDownloads(dropWorkingCopies(markMembers(downloads, listed), notify), notify, isExact);
   const names = namesOf(groups);
   const meters = groups.map((group, i): FoundMeter => {
-    const { id, isStated, layout, file, isAlone } = group[0]!;
+    const { id, isStated, layout, isAlone, member } = group[0]!;
+    const fileKey = fileKeyOf(group[0]!);
     const isNamedByWord = isStated && isAlone && !/\d/.test(id);
-    if (isNamedByWord && group.some((other) => fileKeyOf(other.file) !== fileKeyOf(file)))
-      notices.add(
+    if (isNamedByWord && group.some((other) => fileKeyOf(other) !== fileKey))
+      notify(
+        group,
         `${listOf(group.map((part) => part.file))} are read as one meter, because each calls it "${id}"; if they are several, replace that text with each meter's number`,
       );
 
@@ -385,8 +409,9 @@ export function findFolderMeters(
       name: names[i]!,
       id: isStated ? id : '',
       holder: holder?.slice(0, MAX_NAME_LENGTH - 10).trim(),
+      member,
       layout,
-      fileKey: isAlone ? fileKeyOf(file) : '',
+      fileKey: isAlone ? fileKey : '',
       ...read,
     };
   });

@@ -8,6 +8,8 @@ export interface Download extends Meter {
   readonly file: string;
   readonly layout: string;
   readonly isAlone: boolean;
+  /** The listed name in its path, if that looks like a month's. */
+  readonly member?: string | undefined;
   /** Whether the file's name gives the direction. */
   readonly isDirectedByName?: boolean;
 }

@@ -1,7 +1,7 @@
 /** What the user has said about one meter. Unlike a choice for files, it reaches no other meter in them. */
 import { resolve, sep } from 'node:path';
 import * as z from 'zod';
-import { isSameLayout } from '../tables/layout-name.ts';
+import { selectByLayout } from '../tables/layout-name.ts';
 import { matchesFiles } from './choices.ts';
 import {
   CHANNELS,
@@ -39,6 +39,12 @@ export const meterChoiceSchema = z
       .date()
       .optional()
       .describe('Day on which the meter was replaced, so that its register may jump'),
+    exportFrom: z.iso
+      .date()
+      .optional()
+      .describe(
+        'Day on which the meter first fed in; billing from files counts missing export before it as zero',
+      ),
     registerDirection: shape.registerDirection,
     checkTotals: shape.checkTotals.describe(
       'False bills values that do not add up to their register or totals',
@@ -65,15 +71,28 @@ export type MeterSource = ProfileSource & {
 
 type FileKey = Pick<Origin, 'path' | 'layout'>;
 
-export const appliesTo = ({ files, layout }: MeterChoice, file: FileKey): boolean =>
-  (files === undefined || matchesFiles(files, file.path)) &&
-  (layout === undefined || [layout].flat().some((own) => isSameLayout(own, file.layout)));
+/** Those of a meter's entries that apply to one of its files. */
+export const selectApplying = <T extends MeterChoice>(choices: readonly T[], file: FileKey): T[] =>
+  selectByLayout(
+    choices.filter(({ files }) => files === undefined || matchesFiles(files, file.path)),
+    file.layout,
+  );
+
+const selectDirections = <T extends MeterChoice>(choices: readonly T[], file: FileKey): T[] =>
+  selectApplying(
+    choices.filter(({ direction }) => direction !== undefined),
+    file,
+  );
+
+/** Whether an entry says more than the meter's direction. */
+export const hasOptions = (choice: MeterChoice): boolean =>
+  Object.keys(choice).some((key) => !['meter', 'layout', 'files', 'direction'].includes(key));
 
 /** The last entry that gives a file's direction. */
 export const findDirectionChoice = <T extends MeterChoice>(
   choices: readonly T[],
   file: FileKey,
-): T | undefined => choices.findLast((choice) => choice.direction !== undefined && appliesTo(choice, file));
+): T | undefined => selectDirections(choices, file).at(-1);
 
 /** The direction that overrules a file's headings. Only an entry that names the layout has seen them. */
 export function findConfirmedDirection(
@@ -95,18 +114,30 @@ export const isOneWay = (direction: MeterDirection | undefined): direction is 'i
 
 type Channels = Partial<Record<Channel, { readonly byFile: readonly FileSeries[] }>>;
 
-/** The period of each direction in each file. */
-export const listFileFlows = (meters: readonly { readonly channels: Channels }[]) =>
-  meters.flatMap(({ channels }) =>
+/**
+ * The period of each direction in each file. Of two downloads of the same time that are both headed as consumption, the
+ * one whose title states feed-in is the other direction.
+ */
+export function listFileFlows(meters: readonly { readonly channels: Channels }[]) {
+  const flows = meters.flatMap(({ channels }) =>
     CHANNELS.flatMap((channel) =>
       (channels[channel]?.byFile ?? []).map(({ series, origin }) => ({
         ...periodOf(series),
         path: origin!.path,
         layout: origin!.layout,
         isDraw: isDrawn(channel),
+        isTitled: origin!.feedInTitle !== undefined,
       })),
     ),
   );
+
+  const untitled = flows.filter(({ isDraw, isTitled }) => isDraw && !isTitled);
+  return flows.map((flow) =>
+    flow.isTitled && untitled.some((other) => coverEachOther(flow, other))
+      ? { ...flow, isDraw: false }
+      : flow,
+  );
+}
 
 /**
  * Gives each direction for single files, because only all of a meter's files show whether it has two. One download of a
@@ -116,19 +147,18 @@ export function bindToFiles(
   choices: readonly MeterChoice[],
   flows: ReturnType<typeof listFileFlows>,
 ): MeterChoice[] {
-  const options = choices.flatMap(({ direction: _, ...choice }) =>
-    Object.keys(choice).some((key) => !['meter', 'layout', 'files'].includes(key)) ? choice : [],
-  );
+  const options = choices.filter(hasOptions).map(({ direction: _, ...choice }) => choice);
 
-  const oneWay = choices.filter(({ direction }) => isOneWay(direction));
   const directions = flows.flatMap((flow): MeterChoice[] => {
     const latest = findConfirmedDirection(choices, flow);
     if (latest === undefined) return [];
 
     // A meter that gains a second direction keeps its one direction in the files from before.
     const partners = flows.filter((other) => other.isDraw !== flow.isDraw && coverEachOther(flow, other));
+    const oneWay = selectDirections(choices, flow).filter(({ direction }) => isOneWay(direction));
     const given = partners.length > 0 ? latest : (findConfirmedDirection(oneWay, flow) ?? latest);
     if (isOneWay(given) && partners.length > 0) return [];
+    if (given === 'both' && flow.isTitled && partners.length === 0) return [];
     if (given === 'swapped' && partners.some((other) => findConfirmedDirection(choices, other) !== given))
       return [];
 

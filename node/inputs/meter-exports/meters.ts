@@ -1,5 +1,6 @@
 /** Decides which columns of a file make up which meter. */
 
+import { isSameButForDates } from '../tables/layout-name.ts';
 import { listOf, TableError } from '../tables/table.ts';
 import { narrow } from '../tables/time-columns.ts';
 import { areParts, type ChannelColumns, channelsOf } from './channels.ts';
@@ -18,7 +19,7 @@ import {
 import type { Column, OpenFile, ProfileFile } from './file.ts';
 import { namesPlace, namesSubflow, namesTotal } from './headings.ts';
 import { isZero, repetitionOf } from './relations.ts';
-import { CHANNELS, type Channel } from './series.ts';
+import { CHANNELS, type Channel, isDrawn } from './series.ts';
 import { isPerKwp } from './units.ts';
 
 type Selection = Omit<OpenFile['options'], 'file'>;
@@ -31,9 +32,13 @@ const hasOwnNumber = ({ meter, heading }: Column): boolean => meter === '' && /\
 
 export function columnsNamed(file: ProfileFile, wanted: string, option: ChoiceKey): readonly Column[] {
   const plain = (text: string) => text.normalize().trim().toLowerCase();
-  const named = file.columns.filter(({ name, heading }) =>
+  const exact = file.columns.filter(({ name, heading }) =>
     [name, heading, `${name} ${heading}`].map(plain).includes(plain(wanted)),
   );
+
+  // A choice for a dated heading was saved with an earlier download's date.
+  const redated = exact.length > 0 ? [] : file.columns.filter(({ name }) => isSameButForDates(name, wanted));
+  const named = new Set(redated.map(({ name }) => name)).size === 1 ? redated : exact;
   if (named.length > 0)
     return narrow(
       named,
@@ -280,6 +285,9 @@ export function findChannel(
     all.length === 1 && (selection.column !== undefined || isUnnamed(all[0]!) || all[0]!.isInferred);
   // Without generation, load and import are the same; so are PV and export without load.
   if (isChosen || (present.length === 1 && present[0] === COUNTERPARTS[channel])) return all;
+  // A member who names a file as its export confirms the title that says so.
+  const isOneDraw = present.length === 1 && isDrawn(present[0]!);
+  if (channel === 'export' && file.feedInTitle !== undefined && isOneDraw) return all;
   // Load and PV that are measured at the grid are still a pair.
   if (all.every(({ isInferred }) => isInferred)) return columns[COUNTERPARTS[channel]];
   const problem = `there is no column for ${channel}; the file holds ${present.join(' and ')}`;

@@ -1,5 +1,5 @@
 /** What a file says about one of its series, apart from the energy: where it has rows, and what had to be guessed. */
-import { isFeed } from './directions.ts';
+import { isDraw, isFeed } from './directions.ts';
 import { isRemainder } from './doubts.ts';
 import type { Column, FilePart, ProfileFile } from './file.ts';
 import { findMeterlessEntry } from './meterless-entry.ts';
@@ -14,6 +14,12 @@ function listRows({ timeline: { startMs, endMs, stampMs } }: Column, isRegister:
 /** A direction is guessed unless a heading, a layout or an option gives it. */
 function hasGuessedDirection(file: ProfileFile, { index, role, isInferred }: Column): boolean {
   return isInferred ? file.columns[index]!.role === 'unnamed' : role === 'unnamed' || role === 'other';
+}
+
+/** The title that states feed-in above columns that are headed as a draw, in a file that has no feed-in beside them. */
+function findContraryTitle({ file, columns, opposite }: FilePart): string | undefined {
+  const isHeadedAsDraw = columns.every(({ index }) => isDraw(file.columns[index]!));
+  return isHeadedAsDraw && opposite.length === 0 ? file.feedInTitle : undefined;
 }
 
 export function describeOrigin(part: FilePart, summands: readonly { cumulative: boolean }[]): Origin {
@@ -40,6 +46,7 @@ export function describeOrigin(part: FilePart, summands: readonly { cumulative: 
     isChosen: isConfirmed || (first.statedBy === 'user' && hasOption),
     meterlessEntry: findMeterlessEntry(part),
     isSolar: file.layout.hasTrueDirections ? false : isSolarConsumption || undefined,
+    feedInTitle: isDrawn(part.flow) && !isConfirmed ? findContraryTitle(part) : undefined,
     isRemainder: !isChosenFeed && columns.every((column) => isRemainder(file, column)),
     rows: joinPeriods(columns.flatMap((column, i) => listRows(column, summands[i]!.cumulative))),
     isDirectionGuessed: !isConfirmed && columns.some((column) => hasGuessedDirection(file, column)),

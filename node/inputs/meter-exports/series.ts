@@ -74,6 +74,8 @@ export interface Origin {
   readonly meterlessEntry: MeterlessEntry | undefined;
   /** Set if the file decides whether an import may be solar generation, whichever of its days are billed. */
   readonly isSolar: boolean | undefined;
+  /** A title that states feed-in, although the series is read as a draw and no entry of its meter says so. */
+  readonly feedInTitle: string | undefined;
   /** Whether the series is only what is left after sharing. */
   readonly isRemainder: boolean;
   /** The times for which the file has rows, even empty ones. */
@@ -97,6 +99,8 @@ export interface FileSeries {
   /** The power beside a series that was computed from a register. */
   readonly power?: { readonly series: Series; readonly columns: string | readonly string[] } | undefined;
   readonly zeroOutages?: readonly ZeroOutage[];
+  /** For billing: the uncounted columns of appliances that often exceed the series. */
+  readonly largerParts?: readonly string[];
 }
 
 /** A time of zeros in which these other columns of the same flow have energy. */

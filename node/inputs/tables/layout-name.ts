@@ -1,4 +1,5 @@
 /** Names a table's layout, so that saved choices find its later downloads, and describes a guessed one. */
+import { monthOf } from './calendar-names.ts';
 import { isNumeric } from './numbers.ts';
 import { type Grid, type Row, textAt } from './table.ts';
 import { isDated } from './timestamps.ts';
@@ -52,6 +53,45 @@ export function nameEnergyLayout(grid: Grid): string {
 
 export const isSameLayout = (one: string, other: string): boolean =>
   one.normalize().toLowerCase() === other.normalize().toLowerCase();
+
+const YEAR = String.raw`20[1-3]\d`;
+const TIME = String.raw`(?:,? |T)\d\d?:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d:?\d\d(?![\d./-]))?`;
+/** A day or a month. A short year needs all six digits, so that an OBIS code is no date. */
+const DATE_FORMS = [
+  String.raw`(?:\d\d?[./-]){1,2}${YEAR}`,
+  String.raw`${YEAR}(?:[./-]\d\d?){1,2}`,
+  String.raw`\d\d[./]\d\d[./]\d\d`,
+  String.raw`(?:\d\d?\.? )?(?<month>\p{L}{3,})\.? (?:\d\d?, )?${YEAR}(?![./-]\d)`,
+];
+const DATE = new RegExp(
+  String.raw`(?<![\p{L}\d.])(?:${DATE_FORMS.join('|')})(?:${TIME})?(?![\p{L}\d])`,
+  'gu',
+);
+
+const maskDates = (text: string): string =>
+  text
+    .normalize()
+    .replace(DATE, (date, month?: string) => (month === undefined || monthOf(month) > 0 ? '<date>' : date));
+
+/** Compares headings that may state when their download begins or ends, as "Energy from 01.10.2026 00:15" does. */
+export const isSameButForDates = (one: string, other: string): boolean =>
+  isSameLayout(maskDates(one), maskDates(other));
+
+interface LayoutEntry {
+  readonly layout?: string | readonly string[] | undefined;
+}
+
+export const namesLayout = (
+  { layout: named = [] }: LayoutEntry,
+  layout: string,
+  isSame = isSameLayout,
+): boolean => [named].flat().some((own) => isSame(own, layout));
+
+/** The entries that name this layout, or none. Only if no entry names it exactly do those with other dates apply. */
+export function selectByLayout<T extends LayoutEntry>(entries: readonly T[], layout: string): T[] {
+  const isSame = entries.some((entry) => namesLayout(entry, layout)) ? isSameLayout : isSameButForDates;
+  return entries.filter((entry) => entry.layout === undefined || namesLayout(entry, layout, isSame));
+}
 
 /** The first two different values of a column, shortened. */
 export function listExamples(rows: readonly Row[], column: number): string {

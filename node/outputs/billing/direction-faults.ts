@@ -9,10 +9,12 @@ import {
 } from '../../inputs/meter-exports/meter-choices.ts';
 import {
   type Channel,
+  coverEachOther,
   type FileSeries,
   isDrawn,
   type MeterlessEntry,
   type Period,
+  periodOf,
   type Series,
   sliceSeries,
 } from '../../inputs/meter-exports/series.ts';
@@ -120,6 +122,41 @@ export function describeMeterlessExport(flow: DirectedFlow): Fault | undefined {
   return {
     problem: `${listOf(entry.columns)} is read as the ${name} only because of an entry that names no meter`,
     remedy: `${adviseDeletion(entry)}, and repeat the command. If it chooses among several columns, rename "exportColumn" to "importColumn" instead`,
+  };
+}
+
+interface TitleConflict {
+  readonly file: FileSeries;
+  /** The meter's download of the same time that has no such title, and so holds its import. */
+  readonly twin: FileSeries | undefined;
+}
+
+/** Finds a file that is read as a draw, although its title states feed-in. The meter's own export explains such a title. */
+function findTitleConflict(flow: DirectedFlow): TitleConflict | undefined {
+  const files = selectFiles(flow.byFile, flow.span);
+  const isBeside = (file: FileSeries, other: FileSeries) =>
+    coverEachOther(periodOf(file.series), periodOf(other.series));
+
+  const titled = files.filter(({ origin }) => origin!.feedInTitle !== undefined);
+  const file = titled.find((own) => !listOppositeFiles(flow).some((other) => isBeside(own, other)));
+  return file && { file, twin: files.find((other) => !titled.includes(other) && isBeside(file, other)) };
+}
+
+/** Some portals head a feed-in meter's values as consumption, and a battery hides that they follow the sun. */
+export function describeTitleConflict(flow: DirectedFlow): Fault | undefined {
+  const { file, twin } = findTitleConflict(flow) ?? {};
+  if (file === undefined) return undefined;
+
+  const { path, columns, feedInTitle } = file.origin!;
+  const problem = `${path} has the title "${feedInTitle}", but ${listOf([columns].flat())} is headed as consumption`;
+  if (twin === undefined) return { problem, remedy: offerOneDirection(flow, file) };
+  if (flow.saved.isNamed)
+    return { problem, remedy: 'if it is fed in, name that file under the member\'s "export"' };
+
+  const entry = formatEntry(flow.saved, undefined, { layout: nameLayouts([file, twin]), direction: 'both' });
+  return {
+    problem,
+    remedy: `if it is fed in and ${twin.origin!.path} is drawn, append ${entry} to "meterChoices". Otherwise keep only the valid download`,
   };
 }
 

@@ -1,4 +1,5 @@
 /** Signs that a meter's files do not hold its energy. Only the files and readings of the billed time are judged. */
+import { describeRivals } from '../../inputs/meter-exports/column-questions.ts';
 import { findPowerMismatch } from '../../inputs/meter-exports/power-check.ts';
 import type { FilledSeries } from '../../inputs/meter-exports/register-gaps.ts';
 import {
@@ -21,6 +22,7 @@ import {
   describeMeterlessExport,
   describeOmittedColumns,
   describeSolarDraw,
+  describeTitleConflict,
 } from './direction-faults.ts';
 import { type Fault, formatEntry, NAMELESS_REMEDY, selectFiles } from './meter-entries.ts';
 import { intersect } from './spans.ts';
@@ -116,20 +118,47 @@ function describeRemainder({ name, channel, byFile, span, saved }: BilledFlow): 
   };
 }
 
+/** An appliance that often exceeds the consumption has a meter of its own, unless the member's generation covers it. */
+function describeLargerParts({ name, byFile, span, saved }: BilledFlow): Fault | undefined {
+  const file = selectFiles(byFile, span).find(({ largerParts }) => largerParts?.length);
+  if (file === undefined) return undefined;
+
+  const { path, layout, channel, columns } = file.origin!;
+  const parts = file.largerParts!;
+  const all = [columns, parts].flat();
+  const format = (names: typeof columns) => formatEntry(saved, file, { layout, [`${channel}Column`]: names });
+  return {
+    problem: `${describeRivals(name, all)}. In ${path}, the consumption is often less than ${listOf(parts)}, so it cannot include that`,
+    remedy: `if both are drawn from the grid, append ${format(all)} to "meterChoices"; if only the consumption is, append ${format(columns)}`,
+  };
+}
+
 const formatFault = ({ problem, remedy }: Fault, { saved }: Pick<BilledFlow, 'saved'>): string =>
   `${problem}; ${saved.isNameless ? NAMELESS_REMEDY : remedy}`;
 
-/** `isPaired`: a question covers the meter's two guessed directions. */
-export function describeFileFault(flow: BilledFlow, timeZone: string, isPaired = false): string | undefined {
+interface FaultContext {
+  readonly timeZone: string;
+  /** Whether any of the member's meters feeds in, at any time. */
+  readonly feedsIn: boolean;
+  /** Whether a question covers the meter's two guessed directions. */
+  readonly isPaired?: boolean | undefined;
+}
+
+export function describeFileFault(
+  flow: BilledFlow,
+  { timeZone, feedsIn, isPaired }: FaultContext,
+): string | undefined {
   const fault =
     describeOmittedColumns(flow) ??
+    describeTitleConflict(flow) ??
     describeRemainder(flow) ??
     describeSums(flow, timeZone) ??
     describePower(flow) ??
     describeZeros(flow, timeZone) ??
     describeSolarDraw(flow, timeZone) ??
     describeMeterlessExport(flow) ??
-    (isPaired ? undefined : describeContradiction(flow));
+    (isPaired ? undefined : describeContradiction(flow)) ??
+    (feedsIn ? undefined : describeLargerParts(flow));
   return fault && formatFault(fault, flow);
 }
 

@@ -1,7 +1,6 @@
 /** The entries of `meterChoices` that stops and questions print. */
-import { basename, dirname, resolve } from 'node:path';
 import type { SavedMeter } from '../../inputs/community/file/saved-meters.ts';
-import { patternFor } from '../../inputs/meter-exports/choices.ts';
+import { nameWithFolder, patternFor } from '../../inputs/meter-exports/choices.ts';
 import type { MeterChoice } from '../../inputs/meter-exports/meter-choices.ts';
 import { type FileSeries, type Period, sliceSeries } from '../../inputs/meter-exports/series.ts';
 
@@ -17,10 +16,6 @@ export const NAMELESS_REMEDY =
 export const selectFiles = (files: readonly FileSeries[], period: Period): FileSeries[] =>
   files.filter(({ series }) => sliceSeries(series, period));
 
-/** Other members' folders may have files of the same name. */
-const nameFile = ({ origin }: FileSeries): string =>
-  `${basename(dirname(resolve(origin!.path)))}/${basename(origin!.path)}`;
-
 /** The key `layout` of an entry for these files. */
 export function nameLayouts(files: readonly FileSeries[]): MeterChoice['layout'] {
   const layouts = [...new Set(files.map(({ origin }) => origin!.layout))];
@@ -33,6 +28,6 @@ export function formatEntry(
   file: FileSeries | undefined,
   keys: object,
 ): string {
-  const files = isShared && file ? patternFor(nameFile(file)) : undefined;
+  const files = isShared && file ? patternFor(nameWithFolder(file.origin!.path)) : undefined;
   return JSON.stringify({ meter: id, files, ...keys });
 }

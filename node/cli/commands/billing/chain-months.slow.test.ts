@@ -500,7 +500,7 @@ describe('official files that cannot be right', () => {
     expect(await reconcile()).toMatchObject(stop);
 
     expect(readdirSync(at('home0/billing/final/2028-01'))).not.toContain('0001.json');
-    expect((await reconcile(...books)).out).toContain('calculation 7');
+    expect((await reconcile(...books)).out).toContain('calculation 8');
   });
 
   it('keep a gap in which a register of whole kWh shows nothing, as earlier releases do', async () => {
@@ -565,7 +565,7 @@ describe('months of release baa75c9b', () => {
     expect(january.bills[1]).toMatchObject({ number: '2028-00006', total: 24.8, amountDue: 52.1 });
     // The grant of 0.50 has paid 0.70.
     expect((await json('reconcile', '--month=2028-01')).months).toMatchObject([
-      { calculation: 7, fundCarriedNanoEur: '-200000000' },
+      { calculation: 8, fundCarriedNanoEur: '-200000000' },
     ]);
   });
 

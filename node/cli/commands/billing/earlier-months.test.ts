@@ -59,7 +59,7 @@ it('goes on if no amount depends on the difference, and otherwise only with a re
     expect(revise({ reprice }).stop.remedy).toMatch(
       /"Flat": import 287\.720 kWh, now 287\.820\n.*--recalculate/,
     );
-  expect(revise({ recalculate: true })).toMatchObject({ errors: [], totals: { calculation: 8 } });
+  expect(revise({ recalculate: true })).toMatchObject({ errors: [], totals: { calculation: 9 } });
   expect(revise({ recalculate: true }).stop).toBeUndefined();
 });
 

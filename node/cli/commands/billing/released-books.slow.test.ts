@@ -144,6 +144,6 @@ describe('a month that release 0.7.0 closed with calculation 3', () => {
       { name: 'Left', receivedKwh: 108, estimatedSteps: 0 },
       { name: 'Right', receivedKwh: 90 },
     ]);
-    expect(readFileSync(lane.at('billing/journal/000002/entry.json'), 'utf8')).toMatch(/"calculation": ?8/);
+    expect(readFileSync(lane.at('billing/journal/000002/entry.json'), 'utf8')).toMatch(/"calculation": ?9/);
   });
 });

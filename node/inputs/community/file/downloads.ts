@@ -1,5 +1,6 @@
 /** Finds members' meters in a folder of downloads. */
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import { foldName } from '../../meter-exports/file-names.ts';
 import { type FoundMeter, findFolderMeters } from '../../meter-exports/folder.ts';
 import type { MeterChoice } from '../../meter-exports/meter-choices.ts';
 import { CHANNELS } from '../../meter-exports/series.ts';
@@ -16,12 +17,12 @@ export type KeyedMeter = FoundMeter & { readonly keys: ReadonlySet<string>; read
 const FAR_FUTURE_MONTH = '9999-12';
 
 /** A download that states no id is known by its file or folder name, or by an id within the file name. */
-function listKeys({ id, name, flows }: FoundMeter): Set<string> {
+function listKeys({ id, name, member, flows }: FoundMeter): Set<string> {
   if (id !== '') return new Set([meterKey(id)]);
   const words = flows
     .flatMap(({ source }) => [source.file].flat())
     .flatMap((file) => basename(file).split(/[^\p{L}\d]+/u));
-  return new Set([name, ...words.filter((word) => word.length >= 6)].map(meterKey));
+  return new Set([name, member ?? name, ...words.filter((word) => word.length >= 6)].map(meterKey));
 }
 
 /** `listed` are the ids and names by which members look for their meters. */
@@ -40,12 +41,15 @@ export function matchMeters(
   id: string | undefined,
 ): KeyedMeter[] {
   const key = id && meterKey(id);
-  const exact = meters.filter(({ name, keys }) => (key === undefined ? name === member : keys.has(key)));
+  const exact = meters.filter((meter) =>
+    key === undefined ? [meter.name, meter.member].includes(member) : meter.keys.has(key),
+  );
 
   // "flat-2026-11.csv" is a download of "flat" too, unless its full name is that of a member's meter.
   const stem = `/${id ?? member}`.toLowerCase();
   const dated = meters.filter((meter) => meter.id === '' && !meter.isClaimed && meter.fileKey.endsWith(stem));
-  if (exact.length + dated.length > 0 || key === undefined) return [...new Set([...exact, ...dated])];
+  if (exact.length + dated.length > 0) return [...new Set([...exact, ...dated])];
+  if (key === undefined) return meters.filter(({ name }) => foldName(name) === foldName(member));
 
   // A spreadsheet may show 0017 for a meter that its download calls 17, or the reverse.
   const bare = dropLeadingZeros(key);
@@ -103,12 +107,12 @@ export function attachDownloads(given: CommunitySource, warn: Warn): CommunitySo
   if (folder === undefined) return given;
 
   const source = dropPredecessors(given, warn);
-  const found = readAt(source, ['readings'], () => findFolderMeters(folder, readerOf(source, folder)));
-  for (const { message, remedy } of found.leftOut) warn(`left out: ${message}; ${remedy}`);
-  const meters = keyMeters(
-    found.meters,
-    source.file.members.flatMap(({ meter, name }) => meter ?? name),
+  const listed = source.file.members.flatMap(({ meter, name }) => meter ?? name);
+  const found = readAt(source, ['readings'], () =>
+    findFolderMeters(folder, readerOf(source, folder), { listed }),
   );
+  for (const { message, remedy } of found.leftOut) warn(`left out: ${message}; ${remedy}`);
+  const meters = keyMeters(found.meters, listed);
 
   const meterChoices = [...(source.file.meterChoices ?? [])];
   const members = source.file.members.map((entry) => {

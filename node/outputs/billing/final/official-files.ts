@@ -10,7 +10,12 @@ import {
   listOverloads,
 } from '../../../inputs/meter-exports/connection.ts';
 import { checkPlausibility } from '../../../inputs/meter-exports/plausibility.ts';
-import { type Period as Interval, type Series, sliceSeries } from '../../../inputs/meter-exports/series.ts';
+import {
+  type Period as Interval,
+  type Series,
+  sliceSeries,
+  totalWh,
+} from '../../../inputs/meter-exports/series.ts';
 import { localDateAt } from '../../../platform/time/local-time.ts';
 import { addMonths } from '../../../platform/util/time.ts';
 import { usageError } from '../../../platform/util/usage-error.ts';
@@ -120,10 +125,20 @@ function findMemberTime({ month, members }: SettledMonth, id: string): Interval 
   return { startMs: startOfStep(month, from), endMs: startOfStep(month, until) };
 }
 
+/** The export may come in another file, on another day, so the member's readings on the chain count too. */
+function hasFeedIn(sources: OfficialSources, { members }: SettledMonth, id: string): boolean {
+  const readings = members.find((member) => member.id === id)?.readings ?? [];
+  const given = sources.get(id)!.flatMap(({ channels }) => channels.export?.series ?? []);
+  return (
+    given.some((series) => totalWh(series) > 0) || readings.some((reading) => (reading?.exportWh ?? 0) > 0)
+  );
+}
+
 /** A co-signer has no books, so every meter counts as known from earlier months. */
 function listFileFaults(sources: OfficialSources, settled: SettledMonth): string[] {
   return [...sources].flatMap(([member, meters]) => {
     const time = findMemberTime(settled, member);
+    const context = { timeZone: settled.month.period.timeZone, feedsIn: hasFeedIn(sources, settled, member) };
 
     return meters.flatMap(({ channels, saved, held = time }) => {
       const span = intersect(time, held);
@@ -136,7 +151,7 @@ function listFileFaults(sources: OfficialSources, settled: SettledMonth): string
       );
       const faults = flows.flatMap((flow) => {
         const opposite = flows.filter((other) => other !== flow);
-        return describeFileFault({ ...flow, opposite }, settled.month.period.timeZone) ?? [];
+        return describeFileFault({ ...flow, opposite }, context) ?? [];
       });
       return [...faults, ...askForRegisterDirection(flows, true)];
     });

@@ -17,6 +17,7 @@ import {
   overlaps,
   type Series,
   sliceSeries,
+  totalWh,
   withoutIntervals,
 } from '../../../inputs/meter-exports/series.ts';
 import { DAY_MS } from '../../../platform/util/time.ts';
@@ -24,7 +25,7 @@ import { withKwh } from '../../reports/format.ts';
 import { minuteText } from '../../reports/statement/rows.ts';
 import { describeConstant } from '../constant-columns.ts';
 import { askForRegisterDirection, describeFileFault } from '../file-faults.ts';
-import { type Flow, isDraw, nameFlow } from './meters.ts';
+import { type Flow, isDraw, listOpposite, nameFlow } from './meters.ts';
 import { groupByPoint } from './readings.ts';
 
 interface Context {
@@ -95,11 +96,9 @@ function checkLimit(flow: Flow, series: Series, limitW: number, context: Context
   };
 }
 
-const listOpposite = (flow: Flow, all: readonly Flow[]) =>
-  all.flatMap((other) => {
-    const { series, byFile = [], saved } = other;
-    return series && saved?.id === flow.saved?.id && isDraw(other) !== isDraw(flow) ? { series, byFile } : [];
-  });
+/** An export without a series is one that the member had before, and whose download is missing. */
+const isFeedIn = (flow: Flow): boolean =>
+  !isDraw(flow) && (flow.series === undefined || totalWh(flow.series) > 0);
 
 function checkFlow(given: Flow, all: readonly Flow[], context: Context): { flow: Flow; errors: string[] } {
   const { series, byFile = [], span, saved, guess } = given;
@@ -117,10 +116,13 @@ function checkFlow(given: Flow, all: readonly Flow[], context: Context): { flow:
   const flow = { ...given, name, byFile, ...fillFromRegister(series, byFile, limitW, { billed: span }) };
   warnOfChange(flow, context);
 
+  const opposite = listOpposite(given, all).map((other) => ({
+    series: other.series!,
+    byFile: other.byFile ?? [],
+  }));
   const fault = describeFileFault(
-    { ...flow, saved: saved!, opposite: listOpposite(given, all) },
-    context.timeZone,
-    guess?.isPaired,
+    { ...flow, saved: saved!, opposite },
+    { timeZone: context.timeZone, feedsIn: all.some(isFeedIn), isPaired: guess?.isPaired },
   );
   const checked = checkLimit(flow, flow.series, limitW, context);
   const errors = fault === undefined ? checked.errors : [fault];

@@ -14,8 +14,7 @@ import {
 import type { Allocation } from '../../../inputs/meter-exports/allocation.ts';
 import { type FoundMeter, findFolderMeters } from '../../../inputs/meter-exports/folder.ts';
 import { isDirectionNotice } from '../../../inputs/meter-exports/guessed-directions.ts';
-import type { ProfileReader } from '../../../inputs/meter-exports/reader.ts';
-import type { ReadingLog } from '../../../inputs/meter-exports/reading-log.ts';
+import type { BillingRules, ProfileReader } from '../../../inputs/meter-exports/reader.ts';
 import type { MeterRegister } from '../../../inputs/meter-exports/register-steps.ts';
 import {
   type Channel,
@@ -27,6 +26,7 @@ import {
   type Series,
 } from '../../../inputs/meter-exports/series.ts';
 import { sumBy } from '../../../platform/util/sums.ts';
+import { withKwh } from '../../reports/format.ts';
 import { billingError } from '../errors.ts';
 import { isEmpty, measureIn } from '../spans.ts';
 import { clipToDays, type MonthMember } from './members.ts';
@@ -49,6 +49,8 @@ export interface Flow {
   readonly saved?: SavedMeter;
   /** Set if a download of that time states no direction. */
   readonly guess?: DirectionGuess | undefined;
+  /** Set if the meter seems to have begun to feed in: the local day and the time at which its gaps end. */
+  readonly exportStart?: { readonly day: string; readonly untilMs: number } | undefined;
 }
 
 interface MemberFlows {
@@ -60,11 +62,22 @@ interface MemberFlows {
   readonly unbilled: Omit<Flow, 'span'>[];
 }
 
+/** One month's reading of the files. */
+interface MonthReading extends Pick<BillingRules, 'log' | 'noticeLog'> {
+  readonly month: string;
+  readonly period: Period;
+  readonly warn: Warn;
+}
+
 /** Such as "import of meter 123". */
 export const nameFlow = ({ channel, meter }: Flow): string =>
   meter === '' ? channel : `${channel} of meter ${meter}`;
 
 export const isDraw = ({ channel }: Flow): boolean => isDrawn(channel);
+
+/** The flows of the same meter in the other direction. */
+export const listOpposite = (flow: Flow, all: readonly Flow[]): Flow[] =>
+  all.filter((other) => other.series && other.saved?.id === flow.saved?.id && isDraw(other) !== isDraw(flow));
 
 export const measureWh = ({ series, span }: Flow): number => measureIn(series, span).wh;
 
@@ -76,8 +89,9 @@ const absent = (channel: Channel, span: Period, meter = ''): Flow => ({
   span,
 });
 
-const readRules = (log: ReadingLog | undefined, billed: readonly MonthMember[]) => ({
+const readRules = ({ log, noticeLog }: MonthReading, billed: readonly MonthMember[]) => ({
   log,
+  noticeLog,
   isStrict: true,
   isQuiet: true,
   knownIds: billed.flatMap(({ kept, entry }) => kept?.meters ?? entry.meter ?? []),
@@ -140,14 +154,15 @@ function hasOtherMeters({ kept, entry }: MonthMember, flows: readonly Flow[]): b
 export function namedFlows(
   source: CommunitySource,
   billed: readonly MonthMember[],
-  log: ReadingLog | undefined,
-  warn: Warn,
+  reading: MonthReading,
 ): MemberFlows {
+  const { warn } = reading;
+
   // The files of former and future members need not exist.
   const members = source.file.members.map((member) =>
     billed.some(({ entry }) => entry === member) ? member : { name: member.name },
   );
-  const rules = readRules(log, billed);
+  const rules = readRules(reading, billed);
   const measurements = readMeasurements({ ...source, file: { ...source.file, members } }, warn, rules);
 
   const byMember = billed.map((member) => {
@@ -223,19 +238,39 @@ const isNameless = (meter: FoundMeter, all: readonly FoundMeter[]): boolean =>
   meter.fileKey !== '' &&
   all.some((other) => other !== meter && other.fileKey === meter.fileKey);
 
+/** Warns of a meter that no member has, if it has energy in the month. The folder keeps former members' downloads. */
+function warnOfUnbilled(
+  { id, name, flows }: FoundMeter,
+  folder: string,
+  { month, period, warn }: MonthReading,
+): void {
+  const amounts = flows.flatMap(({ channel, series }) => {
+    const { wh } = measureIn(series, period);
+    return wh > 0 ? `${withKwh(wh)} of ${channel}` : [];
+  });
+  if (amounts.length === 0) return;
+
+  warn(
+    `meter "${id || name}" in ${folder} is not billed: it has ${amounts.join(' and ')} in ${month}, but no member of this month has it as "meter"`,
+  );
+}
+
 /** Like `namedFlows`, from a folder. Throws BILLING_METER, PROFILE_FILE_*. */
 export function folderFlows(
   source: CommunitySource,
   billed: readonly MonthMember[],
   folder: string,
-  log: ReadingLog | undefined,
-  warn: Warn,
+  reading: MonthReading,
 ): MemberFlows {
-  const reader = readerOf(source, folder, readRules(log, billed));
-  const { meters: inFolder, notices, leftOut } = findFolderMeters(folder, reader, { isExact: true });
+  const { warn } = reading;
+  const listed = [
+    ...source.file.members.flatMap(({ meter, name }) => meter ?? name),
+    ...billed.flatMap(({ kept }) => kept?.meters ?? []),
+  ];
+  const reader = readerOf(source, folder, readRules(reading, billed));
+  const { meters: inFolder, notices, leftOut } = findFolderMeters(folder, reader, { isExact: true, listed });
 
-  const listed = source.file.members.flatMap(({ meter, name }) => meter ?? name);
-  const meters = keyMeters(inFolder, [...listed, ...billed.flatMap(({ kept }) => kept?.meters ?? [])]);
+  const meters = keyMeters(inFolder, listed);
   const unused = new Set<KeyedMeter>(meters);
   const chosenNotices = new Set<string>();
   const flowsOf = (member: MemberSection, id: string | undefined, span: Period): Flow[] => {
@@ -286,10 +321,7 @@ export function folderFlows(
 
   const dated = source.file.members.flatMap(({ meterDates = [] }) => meterDates);
   for (const found of unused) {
-    if (dated.some(({ meter }) => found.keys.has(meterKey(meter)))) continue;
-    warn(
-      `meter "${found.id || found.name}" in ${folder} is not billed: no member of this month has it as "meter"`,
-    );
+    if (!dated.some(({ meter }) => found.keys.has(meterKey(meter)))) warnOfUnbilled(found, folder, reading);
   }
   const errors = leftOut.map(
     ({ message, remedy }) =>

@@ -16,7 +16,7 @@ import {
 import { sumBy } from '../../../platform/util/sums.ts';
 import type { MemberTotals, MeterTotal } from '../model/totals.ts';
 import { contains, intersect, isEmpty, measureIn } from '../spans.ts';
-import { type Flow, isDraw, nameFlow } from './meters.ts';
+import { type Flow, isDraw, listOpposite, nameFlow } from './meters.ts';
 
 export type Estimate = 'similar-days' | 'zero';
 
@@ -26,10 +26,12 @@ export interface Gap {
   readonly periods: readonly Period[];
   /** No reading of any time was found. */
   readonly isAbsent: boolean;
-  /** The readings begin or end within the month, as those of a new or removed meter do. */
+  /** The readings begin or end within the month in both directions, as those of a new or removed meter do. */
   readonly isAtEdge: boolean;
   /** A file begins or ends with a register that stands still, so the meter may have been idle. */
   readonly hasStandstill: boolean;
+  /** The export that seems to begin after these times. */
+  readonly newExport?: Flow;
   /** What the register counted in these times, if the values lacked it, and the flow's energy with that. */
   readonly countedWh?: number;
   readonly totalWh?: number;
@@ -102,6 +104,34 @@ export function groupByPoint(flows: readonly Flow[]): (readonly Flow[])[] {
   return [...Map.groupBy(flows, ({ meter }) => meterKey(meter || first.meter)).values()];
 }
 
+/** Whether a meter has no readings in either direction before a flow's first one, or after its last. */
+function isMeterAtEdge(flow: Flow, all: readonly Flow[]): boolean {
+  const { series, span } = flow;
+  if (series === undefined) return false;
+
+  const { startMs, endMs } = periodOf(series);
+  const edges = [intersect(span, { ...span, endMs: startMs }), intersect(span, { ...span, startMs: endMs })];
+  const lacking = edges.filter((edge) => !isEmpty(edge));
+  const isMetered = (edge: Period) =>
+    listOpposite(flow, all).some((other) => sliceSeries(other.series!, edge));
+  return lacking.length > 0 && !lacking.some(isMetered);
+}
+
+/** Gives the gaps before a new export a line of their own. */
+function splitAtExportStart(gaps: readonly Gap[], flow: Flow): readonly Gap[] {
+  const { exportStart } = flow;
+  if (exportStart === undefined) return gaps;
+
+  const isBefore = (gap: Gap, period: Period) =>
+    gap.countedWh === undefined && period.endMs <= exportStart.untilMs;
+  const periods = joinPeriods(gaps.flatMap((gap) => gap.periods.filter((own) => isBefore(gap, own))));
+  const hasStandstill = gaps.some((gap) => gap.hasStandstill && isBefore(gap, gap.periods[0]!));
+  return [
+    { what: nameFlow(flow), periods, isAbsent: false, isAtEdge: false, hasStandstill, newExport: flow },
+    ...gaps.map((gap) => ({ ...gap, periods: gap.periods.filter((own) => !isBefore(gap, own)) })),
+  ].filter((gap) => gap.periods.length > 0);
+}
+
 /** A standstill, and a gap whose total the register gave, each have another remedy than the series' other gaps. */
 function splitGap(
   gap: Omit<Gap, 'hasStandstill'>,
@@ -143,18 +173,19 @@ export function memberReadings(
   let lastPeriods: readonly Period[] = [];
   let estimatedWh = 0;
 
-  const read = (what: string, series: Series | undefined, span: Period, counted?: readonly Period[]) => {
+  // Without `flow`, the series is an allocation.
+  const read = (what: string, series: Series | undefined, span: Period, flow?: Flow) => {
     const first = stepAt(span.startMs);
     const steps = (span.endMs - span.startMs) / stepMs;
     const stepped = onSteps(series, { ...span, stepMs, steps }, method);
     if (stepped.periods.length === 0) return stepped;
 
-    const isAllocation = what.startsWith('allocation');
-    const isAtEdge = series !== undefined && !isAllocation && !contains(periodOf(series), span);
-    const isRepeat = isAllocation && JSON.stringify(stepped.periods) === JSON.stringify(lastPeriods);
+    const isAtEdge = flow !== undefined && isMeterAtEdge(flow, flowsByPoint.flat());
+    const isRepeat = flow === undefined && JSON.stringify(stepped.periods) === JSON.stringify(lastPeriods);
     if (!isRepeat) {
       const gap = { what, periods: stepped.periods, isAbsent: series === undefined, isAtEdge };
-      gaps.push(...splitGap(gap, series, span, counted));
+      const own = splitGap(gap, series, span, flow?.counted);
+      gaps.push(...(flow ? splitAtExportStart(own, flow) : own));
       lastPeriods = stepped.periods;
     }
     for (let step = 0; step < steps; step++) isFilled[first + step] ||= stepped.filled[step]!;
@@ -165,7 +196,7 @@ export function memberReadings(
     const { series, allocation, span } = flow;
     const isImport = isDraw(flow);
     const what = nameFlow(flow);
-    const metered = read(what, series, span, flow.counted);
+    const metered = read(what, series, span, flow);
     const meteredWh = point[isImport ? 'importWh' : 'exportWh'].subarray(stepAt(span.startMs));
     for (let step = 0; step < metered.wh.length; step++) meteredWh[step]! += metered.wh[step]!;
     estimatedWh += metered.estimatedWh;

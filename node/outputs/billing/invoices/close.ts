@@ -118,7 +118,7 @@ export async function commitIssue(request: IssueRequest, issue: Issue): Promise<
 
 const MAX_LISTED = 20;
 const ERROR_REMEDY = 'Correct the data or the community file, and repeat the command.';
-const MISSING_REMEDY =
+export const MISSING_REMEDY =
   'Add the missing downloads (--readings FOLDER reads a whole folder), or set "joined" or "left" for the member. To bill anyway, add --estimate similar-days or --estimate zero; the invoice will say so. A first month can start late with --from DATE.';
 
 function refuseData(month: string, problem: string, lines: readonly string[], remedy: string): WattmeshError {

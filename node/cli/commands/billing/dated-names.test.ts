@@ -1,0 +1,96 @@
+/** Dates in the names of files and in headings, and members whose names look like dates. */
+import { describe, expect, it } from 'vitest';
+import { use } from './testing/flat.ts';
+import { EARLY_JULY, LATE_JUNE, startLane, sumWh, writeTable } from './testing/solar-lane.ts';
+
+const HOMES = [use, (hour) => 3 * use(hour + 5)];
+const write = (home, hours) => writeTable({ 'Import (kWh)': HOMES[home] }, hours);
+const listEnergy = (hours) => HOMES.map((flow) => [sumWh(flow, hours), 0]);
+const toMembers = (names) => names.map((name) => ({ name }));
+
+describe("a member's name", () => {
+  // The files of the first member in June and July, then those of the second.
+  it.each([
+    ['Otto,Jan', 'Otto/Lastgang_2026-06,Otto/Lastgang_2026-07,Jan/Lastgang_2026-06,Jan/Lastgang_2026-07'],
+    ['April,Marco', 'April 2026-06,april_Juli,2026-06/Marco,2026-07/Marco'],
+    ['Jan Huber,Huber', 'Jan Huber 2026-06,Jan Huber 2026-07,Huber Juni,Huber Juli'],
+    ['June,Huber', 'June/June,July/June,June/Huber,July/Huber'],
+    ['June,Huber', 'June/June,June/July,Huber/June,Huber/July'],
+    ['June,Otto', 'June/June,July/June,June/Otto,July/Otto'],
+    ['Huber,meier', 'Huber,huber_Juli,MEIER/2026-06,Meier/2026-07'],
+  ])('finds the files of %s among %s', (names, paths) => {
+    const files = paths.split(',').map((path, i) => [path, write(i >> 1, i % 2 ? EARLY_JULY : LATE_JUNE)]);
+    const { read } = startLane(Object.fromEntries(files), toMembers(names.split(',')));
+
+    expect(read('2026-06')).toMatchObject({ stop: '', energy: listEnergy(LATE_JUNE) });
+    expect(read('2026-07')).toMatchObject({ stop: '', energy: listEnergy(EARLY_JULY) });
+  });
+
+  it("does not continue Jan's June with Otto's July", () => {
+    const files = { 'Jan/Lastgang': write(0, LATE_JUNE), 'Otto/Lastgang': write(1, EARLY_JULY) };
+    const { stop, energy } = startLane(files, toMembers(['Jan', 'Otto'])).read('2026-07');
+
+    expect(stop).toMatch(/^"Jan": no import from 2026-07-01[^\n]*$/);
+    expect(energy).toEqual([[0, 0], listEnergy(EARLY_JULY)[1]]);
+  });
+
+  it.each([
+    { 'July/Huber': write(0, EARLY_JULY), 'July/inverter': write(1, EARLY_JULY) },
+    {
+      Huber: write(0, EARLY_JULY),
+      'inverter/June': write(1, LATE_JUNE),
+      'inverter/July': write(1, EARLY_JULY),
+    },
+  ])("gives a member July no month's file of another meter (%#)", (files) => {
+    const { stop } = startLane(files, toMembers(['Huber', 'July'])).read('2026-07');
+    expect(stop).toMatch(/^"July": no import .*none found at all\)$/);
+  });
+});
+
+describe('a heading with a date', () => {
+  const start = (june, july) =>
+    startLane({
+      'flat-2026-06': writeTable({ [june]: use }, LATE_JUNE),
+      'flat-2026-07': writeTable({ [july]: use }, EARLY_JULY),
+    });
+  const [JUNE_WH, JULY_WH] = [LATE_JUNE, EARLY_JULY].map((hours) => sumWh(use, hours));
+
+  it.each([
+    ['Bezug ab 28.06.2026 00:15', 'Bezug ab 1.7.2026 00:15'],
+    ['Bezug 2026-06-28T00:00:00Z', 'Bezug 2026-07-01T00:00:00Z'],
+    ['Bezug 28.06.26 - 30.06.26', 'Bezug 01.07.26 - 04.07.26'],
+    ['Bezug Juni 2026', 'Bezug Juli 2026'],
+  ])('keeps the answers of %j for %j', (june, july) => {
+    const { set, read } = start(june, july);
+    const layout = `Start | ${june}`;
+    expect(read('2026-07').stop).toContain('In which unit');
+
+    set({ fileChoices: [{ layout, unit: 'kWh', importColumn: june }] });
+    expect(read('2026-07')).toMatchObject({ stop: '', energy: [[JULY_WH, 0]], guesses: [] });
+
+    set({ fileChoices: [], meterChoices: [{ meter: 'flat', layout, unit: 'kWh', direction: 'export' }] });
+    expect(read('2026-07')).toMatchObject({ stop: '', energy: [[0, JULY_WH]] });
+  });
+
+  it('is not one with an OBIS code', () => {
+    const { set, read } = start('Bezug 1.9.1', 'Bezug 1.9.2');
+    set({ fileChoices: [{ layout: 'Start | Bezug 1.9.1', unit: 'kWh' }] });
+    expect(read('2026-07').stop).toContain('In which unit');
+  });
+
+  it.each([
+    ['fileChoices', {}],
+    ['meterChoices', { meter: 'flat' }],
+  ])("does not let July's unit in %s replace June's own", (list, keys) => {
+    const { set, read } = start('Bezug ab 28.06.2026', 'Bezug ab 01.07.2026');
+    const june = { layout: 'Start | Bezug ab 28.06.2026', unit: 'kWh' };
+    const july = { ...keys, layout: 'Start | Bezug ab 01.07.2026', unit: 'Wh' };
+
+    set({ [list]: [{ ...keys, ...june }, july] });
+    expect(read('2026-06').energy).toEqual([[JUNE_WH, 0]]);
+    expect(read('2026-07').energy).toEqual([[Math.round(JULY_WH / 1000), 0]]);
+
+    set({ [list]: [july], fileChoices: list === 'fileChoices' ? [june, july] : [june] });
+    expect(read('2026-06').energy).toEqual([[JUNE_WH, 0]]);
+  });
+});

@@ -1,0 +1,151 @@
+/** A file's title and its own values outrank one word of a heading. */
+import { describe, expect, it } from 'vitest';
+import { use } from './testing/flat.ts';
+import {
+  EARLY_JULY,
+  LATE_JUNE,
+  listEntries,
+  startLane,
+  sumWh,
+  sun,
+  writeTable,
+} from './testing/solar-lane.ts';
+
+const sumJuly = (flow) => sumWh(flow, EARLY_JULY);
+
+describe('a title that states feed-in above a heading of consumption', () => {
+  /** A battery feeds in at night too. */
+  const fed = (hour) => sun(hour) + 600 + (hour % 3) * 50;
+  const writeTitled = (title, flow = fed, hours = EARLY_JULY) =>
+    `${title}\n\n${writeTable({ 'Verbrauch (kWh)': flow }, hours)}`;
+
+  it.each([
+    'Energierichtung,Einspeisung gemessen',
+    'Kennzahl,1-1:2.9.0 P.01',
+    'Direction: Export',
+    'Mein Verbrauch\nEnergierichtung,Erzeugung',
+    'Lastgang Einspeisung',
+  ])('stops at %j until the meter has a direction for that layout', (title) => {
+    const { set, read } = startLane({ flat: writeTitled(title) });
+    const [exported, imported] = listEntries(read('2026-07').stop);
+
+    set({ meterChoices: [exported] });
+    expect(read('2026-07')).toMatchObject({ stop: '', energy: [[0, sumJuly(fed)]] });
+    set({ meterChoices: [imported] });
+    expect(read('2026-07')).toMatchObject({ stop: '', energy: [[sumJuly(fed), 0]] });
+  });
+
+  it.each([
+    'Energierichtung,Verbrauch gemessen',
+    'Bezug und Einspeisung',
+    'Data export',
+    'Einspeisetarif,8 ct',
+    'Einspeisung,nein',
+    'Version 2.8.1',
+    'PV Huber',
+  ])('does not stop at %j', (title) => {
+    const { read } = startLane({ flat: writeTitled(title, use) });
+    expect(read('2026-07')).toMatchObject({ stop: '', energy: [[sumJuly(use), 0]] });
+  });
+
+  it('stops for a member who was billed before, whatever was answered to other questions', async () => {
+    const { add, set, read, close } = startLane({ 'flat-2026-06': writeTitled('Lastgang', fed, LATE_JUNE) });
+    await close('2026-06');
+    add({ 'flat-2026-07': writeTitled('Energierichtung,Einspeisung') });
+    set({
+      meterChoices: [{ meter: 'flat', direction: 'import' }],
+      fileChoices: [{ layout: 'Start | Verbrauch (kWh)', importColumn: 'Verbrauch (kWh)' }],
+    });
+
+    expect(read('2026-07').stop).toContain('has the title "Energierichtung Einspeisung"');
+  });
+
+  it("reads a meter's two downloads as its two directions, once that is confirmed", () => {
+    const { set, read, remove } = startLane({
+      'flat (1)': writeTitled('Energierichtung,Einspeisung'),
+      flat: writeTitled('Energierichtung,Verbrauch', use),
+    });
+
+    set({ meterChoices: listEntries(read('2026-07').stop) });
+    expect(read('2026-07')).toMatchObject({ stop: '', energy: [[sumJuly(use), sumJuly(fed)]] });
+
+    remove('flat');
+    expect(read('2026-07').stop).toContain('has the title');
+  });
+
+  it('needs no answer from a member who names the file as its export', () => {
+    const members = [{ name: 'Flat', export: { file: 'd/flat.csv' } }];
+    const { set, read } = startLane({ flat: writeTitled('Energierichtung,Einspeisung') }, members);
+    set({ readings: undefined });
+
+    expect(read('2026-07')).toMatchObject({ stop: '', energy: [[0, sumJuly(fed)]] });
+  });
+});
+
+describe("a heat pump's column", () => {
+  const pump = (hour) => (hour % 6 < 2 ? 1500 + (hour % 5) * 11 : 3);
+  const both = (hour) => use(hour) + pump(hour);
+  const write = (whole, part = pump) =>
+    writeTable({ 'Bezug (kWh)': whole, 'Bezug Wärmepumpe (kWh)': part }, EARLY_JULY);
+
+  it('is asked about if it often exceeds the consumption', () => {
+    const { set, read } = startLane({ flat: write(use) });
+    const { stop } = read('2026-07');
+    expect(stop).toContain('several columns could hold the import');
+
+    const [added, alone] = listEntries(stop);
+    set({ meterChoices: [added] });
+    expect(read('2026-07')).toMatchObject({ stop: '', energy: [[sumJuly(both), 0]] });
+    set({ meterChoices: [alone] });
+    expect(read('2026-07')).toMatchObject({ stop: '', energy: [[sumJuly(use), 0]] });
+  });
+
+  it.each([
+    ['in step', pump],
+    ['an interval late', (hour) => pump(hour - 1)],
+    ['in whole kWh', (hour) => (hour % 2 === 0 ? 1000 : 0)],
+  ])('stays a part if a submeter counts it %s', (_, part) => {
+    const { read } = startLane({ flat: write(both, part) });
+    expect(read('2026-07')).toMatchObject({ stop: '', energy: [[sumJuly(both), 0]] });
+  });
+
+  it.each([
+    ['the same meter', 'flat-export', 'flat'],
+    ['another meter', 'roof', ['flat', 'roof']],
+  ])('stays a part in a solar home whose feed-in is in a second file, of %s', (_, name, meter) => {
+    // A battery covers most of what the home uses.
+    const drawn = (hour) => (sun(hour) ? 0 : use(hour));
+    const files = { flat: write(drawn), [name]: writeTable({ 'Export (kWh)': sun }, EARLY_JULY) };
+
+    const { read } = startLane(files, [{ name: 'Flat', meter }]);
+    expect(read('2026-07')).toMatchObject({ stop: '', energy: [[sumJuly(drawn), sumJuly(sun)]] });
+  });
+});
+
+it('prints one entry for the tariffs of both directions, if they differ from the phases', () => {
+  const net = (hour) => use(hour) - sun(hour);
+  const [drawn, fed] = [1, -1].map((sign) => (hour) => Math.max(0, sign * net(hour)));
+  const inTariff = (flow, isHigh) => (hour) => (hour % 24 >= 12 === isHigh ? flow(hour) : 0);
+  const columns = {
+    'Import T1 (kWh)': inTariff(drawn, false),
+    'Import T2 (kWh)': inTariff(drawn, true),
+    'Export T1 (kWh)': inTariff(fed, false),
+    'Export T2 (kWh)': inTariff(fed, true),
+    'Import L1 (kWh)': (hour) => use(hour) - 100,
+    'Import L2 (kWh)': (hour) => (sun(hour) ? 0 : 100),
+    'Export L2 (kWh)': (hour) => Math.max(0, sun(hour) - 100),
+  };
+  const { set, read } = startLane({ 'flat-2026-07': writeTable(columns, EARLY_JULY) });
+
+  let remedy = '';
+  try {
+    read('2026-07');
+  } catch (error) {
+    ({ remedy } = error);
+  }
+  const [tariffs] = listEntries(remedy);
+  expect(tariffs).toMatchObject({ files: 'd/flat-*.csv', layout: expect.stringContaining('Import T1') });
+
+  set({ fileChoices: [tariffs] });
+  expect(read('2026-07')).toMatchObject({ stop: '', energy: [[sumJuly(drawn), sumJuly(fed)]] });
+});

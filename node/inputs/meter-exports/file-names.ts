@@ -1,0 +1,115 @@
+/** What the names of downloads say: their dates, and the members whose names look like months. */
+import { basename, dirname, sep } from 'node:path';
+import { monthOf } from '../tables/calendar-names.ts';
+import { dropLeadingZeros } from '../tables/shown-numbers.ts';
+import type { Download } from './guessed-directions.ts';
+import { withoutDirection } from './headings.ts';
+import { periodOf } from './series.ts';
+
+export const DATA_FILE = /(?:\.(?:csv|tsv|txt|xlsx?|ods|xml|edi|mscons|gz|zip))+$/i;
+const DATE_OR_COPY =
+  /(?<!\d)(?:(?:\d\d[-_.]?){0,2}20[1-3]\d(?:[-_.]?\d\d?){0,2})(?!\d)|\(\d+\)|(?<![a-z])(?:q[1-4]|(?:part|week|day|month)[-_ ]?\d+|copy)(?![a-z\d])/gi;
+const WORD = /\p{L}{3,}/gu;
+
+export const stemOf = (file: string): string => basename(file).replace(DATA_FILE, '');
+
+export const undated = (name: string): string =>
+  withoutDirection(name.replace(DATE_OR_COPY, '').replace(WORD, (word) => (monthOf(word) > 0 ? '' : word)));
+
+export const foldName = (name: string): string => name.normalize().toLowerCase();
+
+const foldId = (id: string): string => dropLeadingZeros(foldName(id).replace(/\s/g, ''));
+
+/** The same for files whose names differ only by a date or a direction. */
+export const fileKeyOf = ({ file, member }: Pick<Download, 'file' | 'member'>): string =>
+  `file ${member === undefined ? '' : `of ${member}: `}${undated(dirname(file))}/${undated(stemOf(file))}`.toLowerCase();
+
+const listMonths = (text: string): number[] =>
+  (text.normalize().match(WORD) ?? []).map(monthOf).filter(Boolean);
+
+/** The names of a file's folders, and its own. */
+const splitPath = (file: string): string[] => [...file.split(sep).slice(0, -1), stemOf(file)];
+
+/** Whether a file or folder has this name, apart from dates and directions. */
+function isNamed(part: string, name: string): boolean {
+  if (!foldName(part).includes(foldName(name))) return false;
+
+  const whole = new RegExp(`(?<![\\p{L}\\d])${RegExp.escape(foldName(name))}(?![\\p{L}\\d])`, 'u');
+  return whole.test(foldName(part)) && undated(foldName(part).replace(whole, '')) === '';
+}
+
+/** Whether a text names the month of a download's readings, or the next, in which it was probably saved. */
+function namesOwnMonth(text: string, { channels }: Download): boolean {
+  const { startMs, endMs } = periodOf(Object.values(channels)[0]!.series);
+  const month = new Date((startMs + endMs) / 2).getUTCMonth() + 1;
+  return listMonths(text).some((named) => named === month || named === (month % 12) + 1);
+}
+
+interface Claim {
+  readonly download: Download;
+  /** The listed names with a month's name in them, each with the position of the file or folder that has it. */
+  readonly names: readonly { readonly name: string; readonly depth: number }[];
+  /** Whether the download belongs to a member whatever those names mean. */
+  readonly isTaken: boolean;
+}
+
+function listClaims(downloads: readonly Download[], listed: readonly string[]): Claim[] {
+  const isMonthly = (name: string) => listMonths(name).length > 0;
+  const longestFirst = listed.filter(isMonthly).sort((a, b) => b.length - a.length);
+  if (longestFirst.length === 0) return [];
+  const others = new Set(listed.filter((name) => !isMonthly(name)).map(foldId));
+
+  return downloads.map((download) => {
+    const parts = splitPath(download.file);
+    const found = parts.map((part) => longestFirst.find((name) => isNamed(part, name)));
+    const plain = parts.filter((_, depth) => found[depth] === undefined);
+    const ids = plain.flatMap((part) => [part, undated(part), ...(part.match(/[\p{L}\d]{6,}/gu) ?? [])]);
+
+    return {
+      download,
+      names: found.flatMap((name, depth) => (name === undefined ? [] : { name, depth })),
+      isTaken: [download.isStated ? download.id : [], ids].flat().some((id) => others.has(foldId(id))),
+    };
+  });
+}
+
+/** Whether other downloads show that a folder or file name such as "April" is a date. */
+function isDate({ download }: Claim, depth: number, all: readonly Claim[]): boolean {
+  const parts = splitPath(download.file);
+  const isBeside = (other: readonly string[]) => parts.slice(0, depth).every((part, i) => part === other[i]);
+
+  return all.some((other) => {
+    const theirs = splitPath(other.download.file);
+    if (other.download === download || theirs.length !== parts.length || !isBeside(theirs)) return false;
+
+    // A month's folder holds other members' files, and a member's folder does not.
+    if (theirs[depth] === parts[depth]) return other.isTaken && depth < parts.length - 1;
+
+    // "inverter/April.csv" continues "inverter/March.csv".
+    const isListed = other.names.some((own) => own.depth === depth);
+    const areMonths = namesOwnMonth(parts[depth]!, download) && namesOwnMonth(theirs[depth]!, other.download);
+    return !isListed && areMonths && fileKeyOf(other.download) === fileKeyOf(download);
+  });
+}
+
+function findMember(claim: Claim, all: readonly Claim[]): string | undefined {
+  const { download, names, isTaken } = claim;
+  if (isTaken || !download.isAlone) return undefined;
+
+  // In "April/Otto.csv", the readings show which of two members' names is the month.
+  const possible = names.filter(({ depth }) => !isDate(claim, depth, all)).map(({ name }) => name);
+  const distinct = [...new Set(possible)];
+  const left = distinct.length > 1 ? distinct.filter((name) => !namesOwnMonth(name, download)) : distinct;
+  return left.length === 1 ? left[0] : undefined;
+}
+
+/**
+ * Marks the downloads of members such as Jan, Otto or April, whose names would be dropped as dates. `listed` are the ids
+ * and names by which members look for their meters.
+ */
+export function markMembers(downloads: readonly Download[], listed: readonly string[]): readonly Download[] {
+  const claims = listClaims(downloads, listed);
+  if (claims.length === 0) return downloads;
+
+  return claims.map((claim) => ({ ...claim.download, member: findMember(claim, claims) }));
+}
