@@ -269,8 +269,8 @@ function readAgain(
   if (selectApplying(options.choices?.filter(changesChannels) ?? [], file!).length === 0) return download;
 
   const source = { file: download.file, ...options, ...(!download.isAlone && { meter: download.id }) };
-  const { channels } = reader.meters(source).meters[0]!;
-  return directed({ ...download, channels }, group, () => undefined);
+  const { meters, unread } = reader.meters(source);
+  return directed({ ...download, channels: meters[0]!.channels, unread }, group, () => undefined);
 }
 
 function readMeter(
@@ -279,7 +279,7 @@ function readMeter(
   given: ReadOptions,
 ): MeterFlows & Pick<FoundMeter, 'apply'> {
   const read = (downloads: readonly Download[], options: ReadOptions): MeterFlows => {
-    const notices = new Set<string>();
+    const notices = new Set(downloads.flatMap(({ unread }) => unread));
     return { flows: flowsOf(downloads, reader, options, notices), notices: [...notices] };
   };
   const stated = read(group, given);
@@ -380,10 +380,12 @@ export function findFolderMeters(
       return [];
     }
     return unlessInvalid(file, errors, () => {
-      const { meters, layout, stamp, columns, notices: own } = reader.meters({ file, ...options });
+      const { meters, layout, stamp, columns, unread, notices: own } = reader.meters({ file, ...options });
       for (const notice of own) notices.add(notice);
       files.push({ file, stamp, columns });
-      return meters.map((meter) => ({ ...meter, file, layout, isAlone: meters.length === 1 }));
+
+      const isAlone = meters.length === 1;
+      return meters.map((meter) => ({ ...meter, file, layout, isAlone, unread: isAlone ? unread : [] }));
     });
   });
   if (downloads.length === 0) throw [...errors.values()][0] ?? missing('holds no meter exports');

@@ -8,6 +8,8 @@ export interface Download extends Meter {
   readonly file: string;
   readonly layout: string;
   readonly isAlone: boolean;
+  /** If it is alone: the notices of the file's unread columns, which an entry of the meter may settle. */
+  readonly unread: readonly string[];
   /** The listed name in its path, if that looks like a month's. */
   readonly member?: string | undefined;
   /** Whether the file's name gives the direction. */

@@ -95,7 +95,7 @@ describe("a heat pump's column", () => {
 
     const [added, alone] = listEntries(stop);
     set({ meterChoices: [added] });
-    expect(read('2026-07')).toMatchObject({ stop: '', energy: [[sumJuly(both), 0]] });
+    expect(read('2026-07')).toMatchObject({ stop: '', energy: [[sumJuly(both), 0]], warnings: '' });
     set({ meterChoices: [alone] });
     expect(read('2026-07')).toMatchObject({ stop: '', energy: [[sumJuly(use), 0]] });
   });

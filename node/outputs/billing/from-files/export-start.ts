@@ -94,11 +94,11 @@ export function findExportStart(
   const { series, span } = flow;
   if (series === undefined || isDraw(flow) || findSavedDay(flow) !== undefined) return undefined;
 
-  const gaps = missingIn(series, { ...span, endMs: findFirstEnergyMs(series) ?? series.startMs[0]! });
+  const untilMs = findFirstEnergyMs(series) ?? series.startMs[0]!;
+  const gaps = missingIn(series, { ...span, endMs: untilMs });
   const isMetered = (gap: Period) => listOpposite(flow, all).some((other) => sliceSeries(other.series!, gap));
   if (!gaps.some(isMetered) || hasCountedBefore(flow) || hasBilledExport(flow, all, history))
     return undefined;
 
-  const untilMs = gaps.at(-1)!.endMs;
   return { day: localDateAt(untilMs, history.timeZone), untilMs };
 }

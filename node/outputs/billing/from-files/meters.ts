@@ -49,7 +49,7 @@ export interface Flow {
   readonly saved?: SavedMeter;
   /** Set if a download of that time states no direction. */
   readonly guess?: DirectionGuess | undefined;
-  /** Set if the meter seems to have begun to feed in: the local day and the time at which its gaps end. */
+  /** Set if the meter seems to have begun to feed in: the local day and the time of its first energy. */
   readonly exportStart?: { readonly day: string; readonly untilMs: number } | undefined;
 }
 
