@@ -126,10 +126,14 @@ function describeLargerParts({ name, byFile, span, saved }: BilledFlow): Fault |
   const { path, layout, channel, columns } = file.origin!;
   const parts = file.largerParts!;
   const all = [columns, parts].flat();
-  const format = (names: typeof columns) => formatEntry(saved, file, { layout, [`${channel}Column`]: names });
+  const format = (names: typeof columns, checkTotals?: false) =>
+    formatEntry(saved, file, { layout, [`${channel}Column`]: names, checkTotals });
+
+  // A register beside the consumption does not count the appliance, and would contradict their sum.
+  const added = format(all, file.register?.kind === 'beside' ? false : undefined);
   return {
     problem: `${describeRivals(name, all)}. In ${path}, the consumption is often less than ${listOf(parts)}, so it cannot include that`,
-    remedy: `if both are drawn from the grid, append ${format(all)} to "meterChoices"; if only the consumption is, append ${format(columns)}`,
+    remedy: `if both are drawn from the grid, append ${added} to "meterChoices"; if only the consumption is, append ${format(columns)}`,
   };
 }
 

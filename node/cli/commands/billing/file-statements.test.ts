@@ -24,7 +24,7 @@ describe('a title that states feed-in above a heading of consumption', () => {
     'Kennzahl,1-1:2.9.0 P.01',
     'Direction: Export',
     'Mein Verbrauch\nEnergierichtung,Erzeugung',
-    'Lastgang Einspeisung',
+    'Feed-in to the grid (battery and PV)',
   ])('stops at %j until the meter has a direction for that layout', (title) => {
     const { set, read } = startLane({ flat: writeTitled(title) });
     const [exported, imported] = listEntries(read('2026-07').stop);
@@ -41,6 +41,7 @@ describe('a title that states feed-in above a heading of consumption', () => {
     'Data export',
     'Einspeisetarif,8 ct',
     'Einspeisung,nein',
+    'Einspeiseleistung,8 kW',
     'Version 2.8.1',
     'PV Huber',
   ])('does not stop at %j', (title) => {
@@ -98,6 +99,19 @@ describe("a heat pump's column", () => {
     expect(read('2026-07')).toMatchObject({ stop: '', energy: [[sumJuly(both), 0]], warnings: '' });
     set({ meterChoices: [alone] });
     expect(read('2026-07')).toMatchObject({ stop: '', energy: [[sumJuly(use), 0]] });
+  });
+
+  it("is added although the consumption's register does not count it", () => {
+    const register = (hour) => 5_000_000 + sumWh(use, [EARLY_JULY[0], hour]);
+    const columns = {
+      'Bezug (kWh)': use,
+      'Zählerstand Bezug (kWh)': register,
+      'Bezug Wärmepumpe (kWh)': pump,
+    };
+    const { set, read } = startLane({ flat: writeTable(columns, EARLY_JULY) });
+
+    set({ meterChoices: listEntries(read('2026-07').stop).slice(0, 1) });
+    expect(read('2026-07')).toMatchObject({ stop: '', energy: [[sumJuly(both), 0]] });
   });
 
   it.each([
