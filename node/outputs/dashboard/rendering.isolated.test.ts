@@ -1,9 +1,6 @@
 /** From a node's answers to the text of the pages, rendered without a browser. */
-import { QueryClient, QueryClientProvider } from '@tanstack/react-query';
 import { createElement } from 'react';
-import { renderToStaticMarkup } from 'react-dom/server';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { Router } from 'wouter';
 import { Frame } from './app/frame.tsx';
 import { Await } from './app/parts.tsx';
 import { useHome } from './home/client.ts';
@@ -17,6 +14,7 @@ import { Health } from './pages/network/health.tsx';
 import { AuditLog } from './pages/regulator/audit-log.tsx';
 import { dismissAction, listStoppedNodes, runAction } from './rpc/actions.ts';
 import { noteAnswer, noteFailure } from './rpc/outage.ts';
+import { render as renderText } from './testing/render.ts';
 
 vi.mock('./home/client.ts', () => ({ useHome: vi.fn() }));
 vi.mock('./rpc/live.ts', () => ({ useLive: () => ({ state: 'open', heardAtMs: null, blocks: [] }) }));
@@ -24,28 +22,11 @@ vi.stubGlobal('localStorage', { getItem: () => null });
 vi.stubGlobal('location', { origin: 'http://node.invalid' });
 vi.stubGlobal('navigator', { languages: ['en'] });
 
-const complete = (method, answer) =>
-  method === 'lab_getNodes' ? answer && { findings: [], builds: [], branches: [], ...answer } : answer;
-
-/** Returns the text, with a line for each paragraph, item or row. `answers` has the results by method. */
-function render(element, answers = {}) {
-  const client = new QueryClient();
-  const page = createElement(
-    Router,
-    { ssrPath: '/' },
-    createElement(QueryClientProvider, { client }, element),
-  );
-
-  // The first pass registers the queries.
-  renderToStaticMarkup(page);
-  for (const { queryKey } of client.getQueryCache().getAll())
-    client.setQueryData(queryKey, complete(queryKey[1], answers[queryKey[1]]));
-
-  return renderToStaticMarkup(page)
-    .replace(/<\/?(?:p|li|tr|section)\b[^>]*>/g, '\n')
-    .replaceAll('</td>', ' ')
-    .replace(/<[^>]*>/g, '');
-}
+const render = (element, { lab_getNodes: testnet, ...answers } = {}) =>
+  renderText(element, {
+    ...answers,
+    lab_getNodes: testnet && { findings: [], builds: [], branches: [], ...testnet },
+  });
 
 const renderFrame = (page, answers) => render(createElement(Frame, { page }), answers);
 

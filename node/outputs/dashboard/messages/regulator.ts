@@ -44,7 +44,7 @@ export const regulator = {
   settledIncentives: 'Levies and rewards of settled steps',
   noSettledIncentives: 'None applied in these steps.',
   aboutRates: 'About these rates',
-  fundPayments: 'Levies, rewards and refunds',
+  fundPayments: 'Payments to and from the fund',
   inAllSteps: 'in all settled steps',
   period: 'Period',
   until: (time: string) => `to ${time}`,

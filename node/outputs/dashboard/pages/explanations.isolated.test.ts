@@ -105,7 +105,7 @@ describe('a request without an answer', () => {
     ['Prices', 'price_getForecast', 'not shown: the forecast. The disk failed.'],
     ['Live', '3', "not shown: this step's trades. The disk failed."],
     ['Map', '3', "not shown: this step's trades. The disk failed."],
-    ['Regulator', 'community_getKpis', 'Levies, rewards and refunds–The disk failed.'],
+    ['Regulator', 'community_getKpis', 'Payments to and from the fund–The disk failed.'],
     ['Member', 'node_info', 'The disk failed.'],
     ['the order form', 'regulator_listIncentives', "This step's levies are not known."],
   ])('is named on %s: %s', (page, method, words) => {
