@@ -50,6 +50,7 @@ it.each([
   ['0.10.0', 5, SHOP],
   ['0.11.0', 6, MILL],
   ['0.12.0', 7, ['', '']],
+  ['0.13.0', 8, ['', '']],
 ])('keeps a month from files of %s, and revises it as calculation %i', async (release, number, setting) => {
   const { at, read, edit, closed, revised } = restore(`${release}-from-files.zip`);
   const month = ['--month=2026-06', '--estimate=similar-days', '--community', at('community.json5')];
@@ -92,14 +93,14 @@ it('closes the next month as 0.11.0 did, and asks only for the unit that it gues
   expect(july.bills).toMatchObject(next);
 });
 
-it('closes the next month as 0.12.0 did, with the answers that it saved', async () => {
-  const { at, next } = restore('0.12.0-from-files.zip');
+it.each(['0.12.0', '0.13.0'])('closes the next month as %s did, with its saved answers', async (release) => {
+  const { at, next } = restore(`${release}-from-files.zip`);
   const july = await runBilling('close', '--month=2026-07', '--community', at('community.json5'));
 
   expect(july.bills).toMatchObject(next);
 });
 
-it.each(['0.9.0', '0.10.0', '0.11.0', '0.12.0'])(
+it.each(['0.9.0', '0.10.0', '0.11.0', '0.12.0', '0.13.0'])(
   'keeps a month on a chain of %s, and revises it only with --recalculate',
   async (release) => {
     const { dir, at, read, months, closed, revision, revised } = restore(`${release}-on-chain.zip`);
@@ -131,7 +132,7 @@ it.each(['0.9.0', '0.10.0', '0.11.0', '0.12.0'])(
   },
 );
 
-it.each(['0.11.0', '0.12.0'])(
+it.each(['0.11.0', '0.12.0', '0.13.0'])(
   'lets both regulators of %s book the next month without a new option',
   async (release) => {
     const { dir, at, read } = restore(`${release}-on-chain.zip`);
