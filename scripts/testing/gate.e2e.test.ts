@@ -40,7 +40,10 @@ it.each([
   [[], ['first ok']],
   [['--all'], ['first ok', 'even ok', 'odd ok']],
   [['odd'], ['odd ok']],
-  [['commands', 'odd'], ['commands ok', 'odd ok']],
+  [
+    ['commands', 'odd'],
+    ['commands ok', 'odd ok'],
+  ],
 ])('with %j, gives %j', (argv, rows) => {
   expect(runGate(argv)).toMatchObject({ status: 0, rows });
 });
