@@ -1,9 +1,9 @@
 /** File systems on which a path and its descriptor disagree, and the cost of a check. */
-import { fstatSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { fstatSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { openRotatingFile } from '../log/rotating-file.ts';
-import { checkFolder, watchFolder } from './folder-watch.ts';
+import { checkFolder, watchDatabaseFile, watchFolder } from './folder-watch.ts';
 import { scratchFile } from './testing/scratch.ts';
 
 vi.mock('node:fs', async (importOriginal) => {
@@ -47,4 +47,22 @@ it('looks at the folder once for a line of the log', () => {
   log.write('second\n');
   const looks = [statSync, fstatSync].flatMap(({ mock }) => mock.calls.filter(([, given]) => given?.bigint));
   expect(looks).toHaveLength(1);
+});
+
+it.each([
+  ['node.log', ['']],
+  ['chain', ['', join('chain', 'CURRENT')]],
+  ['chain.next', ['']],
+  ['', ['', join('chain', 'CURRENT'), join('outbox', 'CURRENT')]],
+])('before a write to "%s", looks only at %j', (name, expected) => {
+  const root = watch();
+  for (const database of [join(root, 'chain'), join(root, 'outbox')]) {
+    mkdirSync(database);
+    writeFileSync(join(database, 'CURRENT'), '');
+    watchDatabaseFile(database, join(database, 'CURRENT'), { contents: '', remedy: '' });
+  }
+  vi.clearAllMocks();
+
+  checkFolder(join(root, name));
+  expect(statSync.mock.calls.map(([path]) => relative(root, path))).toEqual(expected);
 });

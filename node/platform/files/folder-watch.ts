@@ -9,7 +9,7 @@ import { WattmeshError } from '../util/errors.ts';
 import { AppendedFile } from './appended-file.ts';
 
 /** Real ms between checks, and between the two failed checks that make a folder gone. */
-const POLL_MS = 250;
+const POLL_MS = 1000;
 const CONFIRM_MS = 1000;
 
 /** What a user must be told about a database that is gone. */
@@ -104,10 +104,12 @@ function isAbsent(folder: HeldFolder): boolean {
 const findAbsent = ({ folders }: Watch): HeldFolder | undefined => [...folders].find(isAbsent);
 const listIntact = (): Watch[] => [...watches].filter(({ error }) => error === null);
 
-function listCovering(path: string): Watch[] {
-  const inner = resolve(path) + sep;
-  return [...watches].filter(({ root }) => inner.startsWith(root + sep));
+/** Both paths are resolved. A folder lies within itself. */
+function isWithin(path: string, folder: string): boolean {
+  return path.startsWith(folder) && (path.length === folder.length || path[folder.length] === sep);
 }
+
+const listCovering = (path: string): Watch[] => [...watches].filter(({ root }) => isWithin(path, root));
 
 export function goneError(path: string): WattmeshError {
   return new WattmeshError({
@@ -153,16 +155,16 @@ function confirmLosses(): void {
   for (const { error, onGone } of suspects) if (error !== null) onGone(error);
 }
 
-/** Asynchronous, so that a slow disk does not hold up the event loop. */
+function pollFolder({ folders }: Watch, folder: HeldFolder): Promise<boolean> {
+  return stat(folder.path, { bigint: true })
+    .then((found) => folders.has(folder) && folder.state !== 'paused' && hasChanged(folder, found))
+    .catch(isMissing);
+}
+
+/** Asynchronous, so that a slow disk does not hold up the event loop. Calls that start together wake the thread pool once. */
 async function pollFolders(): Promise<void> {
-  for (const { folders } of listIntact()) {
-    for (const folder of folders) {
-      const isSuspect = await stat(folder.path, { bigint: true })
-        .then((found) => folders.has(folder) && folder.state !== 'paused' && hasChanged(folder, found))
-        .catch(isMissing);
-      if (isSuspect) return confirmLosses();
-    }
-  }
+  const polls = listIntact().flatMap((watch) => [...watch.folders].map((one) => pollFolder(watch, one)));
+  if ((await Promise.all(polls)).includes(true)) confirmLosses();
 }
 
 /** A real timer, because a testnet's clock may stand. It keeps no process alive. */
@@ -189,7 +191,7 @@ export function watchFolder(dir: string, onGone: (error: WattmeshError) => void)
 
 /** Does nothing outside a watched folder, as in a command that opens a store for a moment. */
 function addToWatch(path: string): { held?: HeldFolder; watch?: Watch; release(): void } {
-  const [innermost] = listCovering(path).sort((a, b) => b.root.length - a.root.length);
+  const [innermost] = listCovering(resolve(path)).sort((a, b) => b.root.length - a.root.length);
   if (innermost === undefined) return { release() {} };
 
   const held = holdFolder(resolve(path));
@@ -232,12 +234,24 @@ export function watchDatabaseFile(dir: string, file: string, loss: DatabaseLoss)
   };
 }
 
-/** Checks the watched folders around `path` now. Returns the error of one that is gone, or null. */
+/** Whether a write to the path depends on it. A database matters to the paths in it and to the folders that hold it. */
+function affects({ database }: HeldFolder, path: string): boolean {
+  return database === undefined || isWithin(path, database.dir) || isWithin(database.dir, path);
+}
+
+/**
+ * Checks the watched folders around `path` now. Returns the error of one that is gone, or null. The loss of a database
+ * elsewhere in them is left to its own next write, and to the poll.
+ */
 export function checkFolder(path: string): WattmeshError | null {
   if (watches.size === 0) return null;
 
-  const covering = listCovering(path);
-  if (covering.some((watch) => watch.error === null && findAbsent(watch))) confirmLosses();
+  const inner = resolve(path);
+  const covering = listCovering(inner);
+  const isSuspect = ({ error, folders }: Watch): boolean =>
+    error === null && folders.values().some((folder) => affects(folder, inner) && isAbsent(folder));
+
+  if (covering.some(isSuspect)) confirmLosses();
   return covering.find(({ error }) => error !== null)?.error ?? null;
 }
 

@@ -14,6 +14,14 @@ const SETTLED_MS = 3000;
 export type ListLive = () => Set<number>;
 
 const checks = new Set<{ data: string; check(): Promise<void> }>();
+let isPolling = false;
+
+/** One timer serves all databases of the process. It restarts after the checks, so a slow disk cannot pile them up. */
+function schedulePoll(): void {
+  isPolling = checks.size > 0;
+  const poll = () => Promise.all([...checks].map(({ check }) => check()));
+  if (isPolling) setTimeout(() => void poll().finally(schedulePoll), POLL_MS).unref();
+}
 
 async function lacksTable(data: string, listLive: ListLive): Promise<boolean> {
   const expected = listLive();
@@ -42,21 +50,11 @@ export function watchTables(data: string, listLive: ListLive, onLost: () => void
     }
   }
 
-  // A slow disk must not pile up checks.
-  let isChecking = false;
-  const timer = setInterval(async () => {
-    if (isChecking) return;
-    isChecking = true;
-    await check();
-    isChecking = false;
-  }, POLL_MS).unref();
-
   const entry = { data: resolve(data), check };
   checks.add(entry);
-  return () => {
-    clearInterval(timer);
-    checks.delete(entry);
-  };
+  if (!isPolling) schedulePoll();
+
+  return () => void checks.delete(entry);
 }
 
 /** Checks the tables of the open databases in a watched folder now. Throws FOLDER_GONE. */
