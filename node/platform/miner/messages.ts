@@ -1,4 +1,3 @@
-import type { Pace } from '../time/clock.ts';
 import type { HasherName } from './native-hash.ts';
 import type { SearchRequest } from './search.ts';
 
@@ -8,8 +7,6 @@ export interface WorkerSettings {
   /** null: no cap. */
   readonly hashesPerSecond: number | null;
   readonly sliceMs: number;
-  /** Null: the system clock. */
-  readonly pace: Pace | null;
   /** One shared unsigned 64-bit counter of hashes performed; it outlives the worker. */
   readonly counter: SharedArrayBuffer;
 }
@@ -22,10 +19,7 @@ export interface WorkerJob extends Omit<SearchRequest, 'maxHashes'> {
   readonly hashesPerSecond?: number | undefined;
 }
 
-export type ToWorker =
-  | { readonly type: 'job'; readonly job: WorkerJob }
-  | { readonly type: 'cancel' }
-  | { readonly type: 'pace'; readonly pace: Pace };
+export type ToWorker = { readonly type: 'job'; readonly job: WorkerJob } | { readonly type: 'cancel' };
 
 export interface FoundMessage {
   readonly type: 'found';

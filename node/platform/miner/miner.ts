@@ -107,13 +107,12 @@ interface MinerState {
 export function createMiner(options: MinerOptions): Miner {
   assertRate(options.hashesPerSecond);
   const counter = new SharedArrayBuffer(8);
-  const supervisor = (chainClock.jumps() ? createInlineSupervisor : createSupervisor)({
+  const supervisor = (chainClock.pace() === null ? createSupervisor : createInlineSupervisor)({
     workerUrl: options.workerUrl,
     settings: () => ({
       hasher: options.hasher ?? null,
       hashesPerSecond: options.hashesPerSecond,
       sliceMs: chooseSliceMs(options.spacingMs),
-      pace: chainClock.pace(),
       counter,
     }),
     onMessage: (message) => receive(state, message),
@@ -157,12 +156,7 @@ async function start(state: MinerState): Promise<void> {
     state.meter.reset();
     state.meter.record(chainClock.monoMs(), hashesTotal(state));
 
-    const stopTicks = repeatEvery(chooseRefreshMs(state.options), () => refresh(state));
-    const stopPaces = chainClock.onPace((pace) => state.supervisor.post({ type: 'pace', pace }));
-    state.stopRefreshing = () => {
-      stopTicks();
-      stopPaces();
-    };
+    state.stopRefreshing = repeatEvery(chooseRefreshMs(state.options), () => refresh(state));
   }
   const { stopRefreshing } = state;
   try {

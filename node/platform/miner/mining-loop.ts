@@ -36,6 +36,7 @@ export function createMiningLoop(deps: MiningLoopDeps): MiningLoop {
   };
   return {
     setJob(next) {
+      if (job === null) bucket.dropBacklog(now());
       job = next;
       if (next !== null) nonce = Uint8Array.from(next.nonceStart);
     },

@@ -1,5 +1,7 @@
-/** Runs the search loop on the chain clock: in a worker thread or, in a single-process testnet, on the main thread. */
+/** Runs the search loop on the chain clock: in a worker thread or, in a paced testnet, on the main thread. */
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { chainClock } from '../time/clock.ts';
+import { reportHashLag } from '../time/launcher-link.ts';
 import type { FromWorker, ToWorker, WorkerSettings } from './messages.ts';
 import { createMiningLoop } from './mining-loop.ts';
 import { loadBatchHasher } from './native-hash.ts';
@@ -7,11 +9,15 @@ import { createSearcher } from './search.ts';
 import type { Supervisor, SupervisorOptions } from './supervisor.ts';
 import { createTokenBucket } from './token-bucket.ts';
 
-type Order = Exclude<ToWorker, { type: 'pace' }>;
+/**
+ * Chain ms of allowance that a paced miner makes up for while it has a job. Its node's other work delays the search, and
+ * the pacer slows the clock long before this much is owed.
+ */
+const PACED_BACKLOG_MS = 8000;
 
 interface Search {
   readonly ready: FromWorker;
-  take(order: Order): void;
+  take(order: ToWorker): void;
 }
 
 export async function startSearch(
@@ -22,7 +28,8 @@ export async function startSearch(
   const now = chainClock.monoMs;
   const hasher = await loadBatchHasher(settings.hasher ?? undefined);
 
-  const bucket = createTokenBucket(settings.hashesPerSecond, now(), settings.sliceMs);
+  const backlogMs = chainClock.pace() === null ? 0 : PACED_BACKLOG_MS;
+  const bucket = createTokenBucket(settings.hashesPerSecond, now(), settings.sliceMs, backlogMs);
   const loop = createMiningLoop({
     searcher: createSearcher(hasher.hashInto),
     bucket,
@@ -42,6 +49,11 @@ export async function startSearch(
     // setImmediate lets messages be handled between slices; a 0 ms timer would idle for a millisecond.
     if (delayMs === 0) setImmediate(run);
     else if (delayMs !== null) chainClock.after(vary(delayMs), run);
+
+    // A miner that owes hashes holds a jumping clock, and slows any other paced one.
+    const lagMs = delayMs === 0 ? bucket.unspentMs(now()) : 0;
+    if (lagMs > 0 && chainClock.jumps()) chainClock.hold(nextTurn());
+    reportHashLag(lagMs);
   };
 
   return {
@@ -58,7 +70,10 @@ export async function startSearch(
   };
 }
 
-/** Stands in for the worker thread, which a jumping clock could not wait for. */
+/**
+ * Stands in for the worker thread in a paced testnet. A thread would need every pace, which costs more than its hashes,
+ * and a jumping clock could not wait for it.
+ */
 export function createInlineSupervisor({ settings, onMessage }: SupervisorOptions): Supervisor {
   let starting: Promise<void> | null = null;
   let search: Search | null = null;
@@ -81,8 +96,6 @@ export function createInlineSupervisor({ settings, onMessage }: SupervisorOption
       search = null;
       starting = null;
     },
-    post(message) {
-      if (message.type !== 'pace') search?.take(message);
-    },
+    post: (message) => search?.take(message),
   };
 }
