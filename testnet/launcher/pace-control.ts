@@ -3,7 +3,7 @@ import type { PaceReport } from '../../node/platform/time/launcher-link.ts';
 import { createLru } from '../../node/platform/util/lru.ts';
 
 /** Tolerated delays in chain ms. An agent waits 1,500 ms for a partner, and blocks are at least 2,000 ms apart. */
-const BUDGET_MS = { response: 1000, block: 320, negotiation: 700, meter: 3500 };
+const BUDGET_MS = { response: 1000, block: 320, negotiation: 700, meter: 3500, hashes: 1000 };
 /** Stale blocks follow from the delay as a share of the block spacing; this share keeps them below a tenth. */
 const BLOCK_DELAY_SHARE = 0.11;
 /** Weight of a new block in the mean propagation time. */
@@ -14,6 +14,14 @@ const CATCH_UP_MS = 3000;
 const MAX_RISE = 1.6;
 const MIN_RATE = 0.05;
 const KEPT_BLOCKS = 32;
+/**
+ * Homes negotiate in a burst at each step. Up to this rate, it is enough to slow down once the burst has begun. A faster
+ * clock would outrun its first messages, so it keeps to the delay of earlier bursts.
+ */
+const REACTIVE_RATE = 8;
+const SLOWEST_BURST_MS = BUDGET_MS.negotiation / REACTIVE_RATE;
+/** The share of that delay which is remembered after a round. Two thirds of it last through a step of the demo. */
+const NEGOTIATION_MEMORY = 0.95;
 
 export interface Round {
   /** Real ms until the slowest process responded. */
@@ -37,6 +45,7 @@ export function createPaceControl(
   const firstSeenMs = createLru<string, number>(KEPT_BLOCKS);
   let propagationMs = 0;
   let delays = 0;
+  let burstMs = SLOWEST_BURST_MS;
   let rate = 1;
 
   const recordTip = ({ hash, realMs }: PaceReport['tips'][number]): void => {
@@ -60,12 +69,21 @@ export function createPaceControl(
     const negotiationMs = averageMs(reports.flatMap((report) => report.negotiationsMs));
     const byMessages = Math.min(blockBudgetMs / propagationMs, BUDGET_MS.negotiation / negotiationMs);
 
+    burstMs = Math.min(Math.max(negotiationMs, NEGOTIATION_MEMORY * burstMs), SLOWEST_BURST_MS);
+    const byBursts = BUDGET_MS.negotiation / burstMs;
+
     // Old readings also arrive after a restart, so they do not slow the clock below real time.
     const meterDelayMs = Math.max(0, ...reports.map((report) => report.meterDelayMs ?? 0));
     const byMeters = Math.max(1, (rate * BUDGET_MS.meter) / meterDelayMs);
+
+    const hashLagMs = Math.max(0, ...reports.map((report) => report.hashLagMs ?? 0));
+    const byMiners = (rate * BUDGET_MS.hashes) / hashLagMs;
+
     const allowed = Math.min(
       BUDGET_MS.response / responseMs,
+      byBursts,
       byMeters,
+      byMiners,
       Math.max(byMessages, hasFaults ? 1 : 0),
     );
 
