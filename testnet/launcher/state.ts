@@ -18,7 +18,7 @@ import {
 import type { ErrorCode } from '../../node/platform/util/error-codes/registry.ts';
 import { WattmeshError } from '../../node/platform/util/errors.ts';
 import { listFolder, locateTestnet } from './locate.ts';
-import { isRunning, type ProcessRecord } from './processes.ts';
+import { createRunningCheck, isRunning, type ProcessRecord } from './processes.ts';
 
 export { faultsPath } from '../../node/daemon/testnet-support/faults-file.ts';
 
@@ -143,9 +143,11 @@ export function forgetChosenBuilds({ dir, manifest }: Testnet): void {
 /** The running processes of a testnet, by node. */
 export function runningNodes(dir: string, manifest: Manifest): Map<string, ProcessRecord> {
   const running = new Map<string, ProcessRecord>();
+  const runs = createRunningCheck();
+
   for (const { name } of manifest.nodes) {
     const record = readNodeProcess(dir, name);
-    if (record !== null && isRunning(record)) running.set(name, record);
+    if (record !== null && runs(record)) running.set(name, record);
   }
 
   return running;

@@ -5,10 +5,14 @@ import * as z from 'zod';
 export const FolderIdentity = z.object({ path: z.string(), inode: z.string() });
 const Stamped = z.object({ folder: FolderIdentity.optional() });
 
+function readInode(dir: string): string {
+  const { dev, ino } = statSync(dir, { bigint: true });
+  return `${dev}:${ino}`;
+}
+
 /** A renamed folder keeps its inode. The path serves on file systems whose inodes change. */
 export function identifyFolder(dir: string): z.infer<typeof FolderIdentity> {
-  const { dev, ino } = statSync(dir, { bigint: true });
-  return { path: realpathSync(dir), inode: `${dev}:${ino}` };
+  return { path: realpathSync(dir), inode: readInode(dir) };
 }
 
 /**
@@ -16,15 +20,12 @@ export function identifyFolder(dir: string): z.infer<typeof FolderIdentity> {
  * the host, and perhaps another inode, but the host has no such original.
  */
 export function isCopyOf(original: z.infer<typeof FolderIdentity>, dir: string): boolean {
-  if (identifyFolder(dir).inode === original.inode) return false;
-  return existsSync(original.path) && identifyFolder(original.path).inode === original.inode;
+  if (readInode(dir) === original.inode) return false;
+  return existsSync(original.path) && readInode(original.path) === original.inode;
 }
 
 /** Whether the record's `folder` field identifies another folder. Records of version 0.3 and earlier have none. */
 export function isCopiedRecord(record: unknown, dir: string): boolean {
   const { folder } = Stamped.parse(record);
-  if (folder === undefined) return false;
-
-  const own = identifyFolder(dir);
-  return folder.inode !== own.inode && folder.path !== own.path;
+  return folder !== undefined && folder.inode !== readInode(dir) && folder.path !== realpathSync(dir);
 }
