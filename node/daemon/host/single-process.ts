@@ -2,12 +2,13 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { METERS, processFolder } from '../../inputs/community/folder.ts';
+import { followFolder } from '../../platform/files/folder-changes.ts';
 import { requireFolder } from '../../platform/files/folder-watch.ts';
 import { importFile } from '../../platform/files/import-file.ts';
 import { openRotatingFile } from '../../platform/log/rotating-file.ts';
 import { chainClock, sleepOnChain } from '../../platform/time/clock.ts';
 import { pacedSteps } from '../../platform/time/launcher-link.ts';
-import { type Ending, listSlots, readOccupant, removeSlot } from '../testnet-support/slots.ts';
+import { type Ending, listSlots, readOccupant, removeSlot, SLOTS_FOLDER } from '../testnet-support/slots.ts';
 import type { NodeControl, StartOptions } from './start-options.ts';
 import { startWatchedNode } from './watched-node.ts';
 
@@ -110,7 +111,7 @@ export function serveSlots(options: SharedOptions): NodeControl & { firstStart: 
     tenants.set(slot, { started, killing });
   };
 
-  const timer = setInterval(() => {
+  const following = followFolder(join(options.dir, SLOTS_FOLDER), POLL_MS, () => {
     const requests = listSlots(options.dir).filter(({ slot, ending }) => !tenants.has(slot) || ending);
 
     // They may be those of a new testnet at the same path.
@@ -120,7 +121,7 @@ export function serveSlots(options: SharedOptions): NodeControl & { firstStart: 
       if (!tenants.has(slot)) start(slot);
       if (ending !== undefined) void end(slot, ending);
     }
-  }, POLL_MS);
+  });
 
   return {
     firstStart,
@@ -131,7 +132,7 @@ export function serveSlots(options: SharedOptions): NodeControl & { firstStart: 
       for (const control of running) control?.logWarning?.(message);
     },
     async stop() {
-      clearInterval(timer);
+      following[Symbol.dispose]();
       await Promise.all([...tenants.keys()].map((slot) => end(slot, 'stop')));
     },
   };

@@ -4,12 +4,14 @@ import { awaitsAdmission, dataFolder } from '../../inputs/config/data-folder.ts'
 import { clearMark, setMark } from '../../inputs/config/folder-marks.ts';
 import { checkFolder, watchFolder } from '../../platform/files/folder-watch.ts';
 import { lockedError } from '../../platform/storage/store-errors.ts';
+import { chainClock } from '../../platform/time/clock.ts';
 import type { WattmeshError } from '../../platform/util/errors.ts';
 import { logLostDatabase } from './fatal-log.ts';
 import { startNode } from './node.ts';
 import type { NodeControl, StartOptions } from './start-options.ts';
 
-const STOP_POLL_MS = 250;
+/** `wattmesh stop` refuses a testnet's node, so the many nodes of a paced one look less often. */
+const STOP_POLL_MS = { real: 250, paced: 1000 };
 
 /** Lets `wattmesh stop` reach the node by a file where JSON-RPC does not. Returns the function that ends this. */
 function watchStopRequest({ dataDir, onShutdown }: StartOptions): () => void {
@@ -24,7 +26,8 @@ function watchStopRequest({ dataDir, onShutdown }: StartOptions): () => void {
 
   // An interrupted `stop` leaves its request behind. One that still waits writes it again.
   takeRequest();
-  const poll = setInterval(() => takeRequest() && onShutdown(), STOP_POLL_MS);
+  const pollMs = STOP_POLL_MS[chainClock.pace() === null ? 'real' : 'paced'];
+  const poll = setInterval(() => takeRequest() && onShutdown(), pollMs);
   return () => clearInterval(poll);
 }
 
