@@ -44,7 +44,7 @@ export async function findStepFinal(
   genesis: Genesis,
   full: readonly NodeAddress[],
   step: number,
-): Promise<Finding & { height?: number }> {
+): Promise<Finding & { height?: number; tip?: Tip }> {
   const [tip] = (await askTips(full)).sort((a, b) => b.info.finalHeight - a.info.finalHeight);
   if (tip === undefined)
     return { awaited: `an answer from ${listNames(full.map(({ name }) => name)) || 'a full node'}` };
@@ -57,7 +57,7 @@ export async function findStepFinal(
   try {
     const height = await findFinalSettlement(callOf(tip), genesis, step);
     return height === null
-      ? { awaited: `the settlement of step ${step} to be final` }
+      ? { awaited: `the settlement of step ${step} to be final`, tip }
       : { awaited: null, height };
   } catch (error) {
     // The node may have stopped, or be repairing its database.

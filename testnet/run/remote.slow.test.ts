@@ -144,6 +144,37 @@ it.each([
   expect(until.mock.settledResults.map(({ value }) => value.awaited)).toEqual(expected);
 });
 
+it('names the tips that a paced testnet should announce', async () => {
+  const net = scriptTestnet();
+  const goals = [];
+  let chainMs = 0;
+
+  // Step 1 can be settled from 60 s, which the market clock reaches at height 30.
+  const moments = [
+    [20, 10],
+    [30, 20],
+    [35, 25],
+    [41, 31],
+  ];
+  const until = async (condition) => {
+    for (;;) {
+      const [height, finalHeight] = moments.shift() ?? [41, 31];
+      net.setAll({ height, finalHeight });
+      chainMs = 2000 * height;
+
+      const finding = await condition();
+      if (finding.awaited === null) return finding;
+      goals.push(finding.goal);
+    }
+  };
+
+  await awaitLastStep(
+    { ...net, steps: 2 },
+    { until, listRunning: async () => net.addresses, chainMs: () => chainMs },
+  );
+  expect(goals).toEqual([{ marketClockMs: 60_000 }, { finalHeight: 31 }, { finalHeight: 31 }]);
+});
+
 it.each([
   [['own'], true],
   [['other'], false],

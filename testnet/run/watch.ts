@@ -10,10 +10,12 @@ import { type Check, checkThat } from '../../node/outputs/reports/chain/check.ts
 import type { NodeAddress } from '../../node/outputs/reports/chain/collect.ts';
 import type { ControllerEffect } from '../../node/outputs/reports/controller.ts';
 import type { PolicyEffect } from '../../node/outputs/reports/effect.ts';
+import type { TipGoal } from '../../node/platform/time/launcher-link.ts';
 import type { StartOptions } from '../launcher/launcher.ts';
 import { type NodeView, observe, type TestnetView } from '../launcher/observe.ts';
 import type { Testnet } from '../launcher/state.ts';
 import type { ViewFrame } from '../launcher/view.ts';
+import type { TestnetClock } from '../network/clock/clock.ts';
 import { finalEverywhere, findStepFinal } from '../network/conditions.ts';
 import { listCrashed } from '../network/failures.ts';
 import { listRunning } from '../network/parts.ts';
@@ -31,9 +33,8 @@ export interface RunOutput {
   frameEnd(): void;
 }
 
+/** Real ms between two looks at the nodes. Paced nodes announce the run's end, which cuts the pause short. */
 const POLL_MS = 1000;
-/** A jumping clock may pass many blocks in a second. */
-const JUMPING_POLL_MS = 400;
 const FRAME_MS = 2500;
 /** Light nodes are polled in turn, this many at a time, so that the view does not dominate their load. */
 const LIGHT_NODES_PER_POLL = 5;
@@ -98,10 +99,15 @@ function createPoller(addresses: readonly NodeAddress[]): () => Promise<TestnetV
   };
 }
 
+interface RunFinding extends Finding {
+  /** The wait cannot end before a tip has these marks. */
+  goal: TipGoal;
+}
+
 /** How a command waits for the end of its run. */
 interface RunWait {
   /** Returns the last finding, at the latest when the time for the run is up or `limitMs` have passed. */
-  until<F extends Finding>(condition: Condition<F>, limitMs?: number): Promise<F>;
+  until<F extends RunFinding>(condition: Condition<F>, limitMs?: number): Promise<F>;
   listRunning(): Promise<readonly NodeAddress[]>;
   /** How long nodes behind the others may take to make the last block final. */
   stragglerMs: number;
@@ -127,28 +133,36 @@ export async function awaitLastStep(
 
   const { untilMs: dueMs } = readingWindow(genesis, run.steps - 1);
 
-  const { awaited, height = 0 } = await wait.until(async (): ReturnType<typeof findStepFinal> => {
-    if (wait.chainMs && wait.chainMs() < dueMs) return { awaited: `the end of step ${run.steps - 1}` };
+  let goal: TipGoal = { marketClockMs: dueMs };
+
+  const { awaited, height = 0 } = await wait.until(async (): Promise<RunFinding & { height?: number }> => {
+    if (wait.chainMs && wait.chainMs() < dueMs) return { awaited: `the end of step ${run.steps - 1}`, goal };
 
     // Read before the final height, so that it covers the policy's last transactions.
     const isDecided = !hasPolicy || (await askPolicyComplete(run));
     const finding = await findStepFinal(genesis, (await wait.listRunning()).filter(isWitness), run.steps - 1);
-    if (isDecided || finding.awaited !== null) return finding;
-    return { ...finding, awaited: "the policy's last decision to be final" };
+
+    // The block after the first tip whose market clock is due settles the step.
+    const info = finding.tip?.info;
+    if (info && info.marketClockMs >= dueMs) goal = { finalHeight: goal.finalHeight ?? info.height + 1 };
+
+    if (isDecided || finding.awaited !== null) return { ...finding, goal };
+    return { ...finding, awaited: "the policy's last decision to be final", goal };
   });
   if (awaited !== null) return checkThat(name, false, `gave up waiting for ${awaited}`);
 
   // A node that stays behind fails the verification, which names it.
   const running = await wait.listRunning();
-  await wait.until(
-    finalEverywhere(() => running, height),
-    wait.stragglerMs,
-  );
+  const isFinal = finalEverywhere(() => running, height);
+  await wait.until(async () => ({ ...(await isFinal()), goal: { finalHeight: height } }), wait.stragglerMs);
   return checkThat(name, true, `by block ${height}`);
 }
 
-/** Waits for the last step of a run that this process launched, and draws the live view. A crashed node ends the wait. */
-export async function watchUntilFinal(watch: Watch): Promise<Check> {
+/**
+ * Waits for the last step of a run that this process launched, and draws the live view. A crashed node ends the wait.
+ * Leaves a paced clock standing.
+ */
+export async function watchUntilFinal(watch: Watch, clock: TestnetClock): Promise<Check> {
   const { testnet, addresses, steps, preset, startOptions, output } = watch;
   const nowMs = (): number => startOptions.pacer?.nowMs() ?? performance.now();
   const endMs = nowMs() + 2 * expectedMs(preset, steps) + 180_000;
@@ -165,7 +179,7 @@ export async function watchUntilFinal(watch: Watch): Promise<Check> {
       const untilMs = limitMs === undefined ? endMs : nowMs() + limitMs;
       return waitUntil(condition, {
         signal: startOptions.signal,
-        pollMs: startOptions.singleProcess ? JUMPING_POLL_MS : POLL_MS,
+        pause: ({ goal }) => clock.runTo(goal, POLL_MS),
         async givesUp() {
           if (performance.now() >= nextFrameMs) await draw();
           return nowMs() > untilMs || listCrashed(testnet).length > 0;
@@ -177,6 +191,7 @@ export async function watchUntilFinal(watch: Watch): Promise<Check> {
     chainMs: startOptions.pacer?.nowMs,
   });
 
+  await clock.stand();
   await draw();
   return check;
 }

@@ -18,7 +18,7 @@ export interface Wait<F> {
   /** Real ms between two polls. */
   pollMs?: number;
   /** Replaces the sleep between two polls. */
-  pause?: (() => Promise<void>) | undefined;
+  pause?: ((finding: F) => Promise<void>) | undefined;
   /** Real ms after which a poll is the last; default: no limit. */
   limitMs?: number;
   /** Called after each poll in which the condition does not hold; true ends the wait. */
@@ -60,6 +60,6 @@ export async function waitUntil<F extends Finding>(
     const finding = await raceSignal(Promise.resolve(condition()), signal);
     if (finding.awaited === null || (await givesUp?.(finding)) || performance.now() >= endMs) return finding;
 
-    await raceSignal(pause?.() ?? delay(pollMs, undefined, { signal }), signal);
+    await raceSignal(pause?.(finding) ?? delay(pollMs, undefined, { signal }), signal);
   }
 }

@@ -36,10 +36,10 @@ describe('run and report', () => {
   beforeEach(() => void finishWith([PASSED]));
 
   it.each([
-    ['run', { speed: 8, keep: false, fresh: true }],
+    ['run', { speed: Infinity, keep: false, fresh: true }],
     ['run --speed 0.1 --verbose', { speed: 0.1 }],
-    ['run --speed 16 --steps 25', { speed: 16, steps: 25 }],
-    ['run --single-process', { speed: 100, singleProcess: true }],
+    ['run --speed 17 --steps 25', { speed: 17, steps: 25 }],
+    ['run --single-process', { speed: Infinity, singleProcess: true }],
     ['run --single-process --speed 100', { speed: 100 }],
     ['run --real-time', { speed: undefined, keep: false }],
     ['run --keep', { speed: undefined, keep: true }],
@@ -50,8 +50,6 @@ describe('run and report', () => {
 
   it.each([
     'run --speed 0.09',
-    'run --speed 16.1',
-    'run --single-process --speed 101',
     'run --real-time --speed 1',
     'report --dir DIR --steps 0',
     'report --dir DIR --wait-seconds -1',

@@ -61,7 +61,6 @@ const FOLDER = 'folder --out made --hosts n{nn}.invalid --genesis-time 2026-06-0
 
 /** What is typed, and the part of it that the error must name. */
 const REFUSED = [
-  ['run --speed 17', '--speed'],
   ['run --speed 0.05', '--speed'],
   ['run --speed 2 --keep', '--keep'],
   ['run --single-process --real-time', '--real-time'],
@@ -168,10 +167,10 @@ const ACCEPTED = [
   [
     `run ${DESCRIPTION} ${PLACE}`,
     'runTestnet',
-    { ...DESCRIBED, ...PLACED, fresh: true, keep: false, speed: 8 },
+    { ...DESCRIBED, ...PLACED, fresh: true, keep: false, speed: Infinity },
   ],
-  ['run --speed 2 --verbose', 'runTestnet', { speed: 2 }, { isVerbose: true }],
-  ['run --single-process', 'runTestnet', { speed: 100, singleProcess: true }],
+  ['run --speed 40 --verbose', 'runTestnet', { speed: 40 }, { isVerbose: true }],
+  ['run --single-process', 'runTestnet', { speed: Infinity, singleProcess: true }],
   ['run --real-time', 'runTestnet', { speed: undefined, keep: false }],
   ['run --keep', 'runTestnet', { speed: undefined, keep: true }],
   [`up ${DESCRIPTION} ${PLACE}`, 'openTestnet', { ...DESCRIBED, ...PLACED, fresh: false }],
