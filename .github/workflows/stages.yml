@@ -62,9 +62,10 @@ jobs:
           init-shell: none
           post-cleanup: none
       # The verifier and the Python example need a newer Python than Debian's.
-      - uses: actions/setup-python@v6
-        with:
-          python-version: '3.15'
+      # actions/setup-python has no builds for Debian.
+      - run: |
+          micromamba create --yes --quiet --prefix /opt/python --override-channels --channel conda-forge python=3.15
+          ln -s /opt/python/bin/python3 /usr/local/bin/python3
       # The stage `home-assistant` installs the few programs that it needs by itself.
       - run: .ci/run ${{ matrix.stage != 'home-assistant' && 'tools' || '' }} install "$STAGE"
         env:
