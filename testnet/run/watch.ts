@@ -1,5 +1,6 @@
 /** Follows a running testnet until its last step is final. */
 
+import { setTimeout as delay } from 'node:timers/promises';
 import { readingWindow } from '../../node/chain/market/windows.ts';
 import type { Preset } from '../../node/chain/protocol/presets/interface.ts';
 import { expectedMs } from '../../node/inputs/community/configured.ts';
@@ -19,7 +20,7 @@ import type { TestnetClock } from '../network/clock/clock.ts';
 import { finalEverywhere, findStepFinal } from '../network/conditions.ts';
 import { listCrashed } from '../network/failures.ts';
 import { listRunning } from '../network/parts.ts';
-import { type Condition, type Finding, waitUntil } from '../setup/wait.ts';
+import { type Condition, type Finding, raceSignal, waitUntil } from '../setup/wait.ts';
 import { askPolicyComplete } from './policy.ts';
 
 export interface RunOutput {
@@ -158,6 +159,18 @@ export async function awaitLastStep(
   return checkThat(name, true, `by block ${height}`);
 }
 
+/** Draws the live view, and rejects when the signal aborts. */
+async function keepDrawing(
+  watch: Watch,
+  poll: () => Promise<TestnetView>,
+  signal: AbortSignal,
+): Promise<never> {
+  for (;;) {
+    watch.output.frame(buildFrame(watch, await raceSignal(poll(), signal)));
+    await delay(FRAME_MS, undefined, { signal });
+  }
+}
+
 /**
  * Waits for the last step of a run that this process launched, and draws the live view. A crashed node ends the wait.
  * Leaves a paced clock standing.
@@ -167,23 +180,13 @@ export async function watchUntilFinal(watch: Watch, clock: TestnetClock): Promis
   const nowMs = (): number => startOptions.pacer?.nowMs() ?? performance.now();
   const endMs = nowMs() + 2 * expectedMs(preset, steps) + 180_000;
 
-  const poll = createPoller(addresses);
-  let nextFrameMs = 0;
-  const draw = async (): Promise<void> => {
-    output.frame(buildFrame(watch, await poll()));
-    nextFrameMs = performance.now() + FRAME_MS - POLL_MS / 2;
-  };
-
-  const check = await awaitLastStep(watch, {
+  const checking = awaitLastStep(watch, {
     until(condition, limitMs) {
       const untilMs = limitMs === undefined ? endMs : nowMs() + limitMs;
       return waitUntil(condition, {
         signal: startOptions.signal,
         pause: ({ goal }) => clock.runTo(goal, POLL_MS),
-        async givesUp() {
-          if (performance.now() >= nextFrameMs) await draw();
-          return nowMs() > untilMs || listCrashed(testnet).length > 0;
-        },
+        givesUp: () => nowMs() > untilMs || listCrashed(testnet).length > 0,
       });
     },
     listRunning: async () => listRunning(testnet),
@@ -191,7 +194,14 @@ export async function watchUntilFinal(watch: Watch, clock: TestnetClock): Promis
     chainMs: startOptions.pacer?.nowMs,
   });
 
+  // The view waits seconds for a paused node. The wait must not: after a goal, the clock runs on without blocks.
+  const poll = createPoller(addresses);
+  const ending = new AbortController();
+  const check = await Promise.race([checking, keepDrawing(watch, poll, ending.signal)]).finally(() =>
+    ending.abort(),
+  );
+
   await clock.stand();
-  await draw();
+  output.frame(buildFrame(watch, await poll()));
   return check;
 }
