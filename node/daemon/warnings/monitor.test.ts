@@ -8,6 +8,7 @@ import { loadVerifier } from '../../platform/crypto/ed25519.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import { createRetryingStore } from '../../platform/storage/retrying-store.ts';
 import { createMemoryStore } from '../../platform/storage/testing/memory-store.ts';
+import { chainClock } from '../../platform/time/clock.ts';
 import { HOUR_MS } from '../../platform/util/time.ts';
 import type { NodeAccess } from '../access/node-access.ts';
 import { type Metering, startMetering } from '../roles/metering/metering.ts';
@@ -134,3 +135,26 @@ it('warns while the broker is down', () =>
       for (const metering of running) await metering.stop();
     }
   }));
+
+it('checks a paced node every 2 s while its clock moves, and every 20 s while it stands', async () => {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+  const pace = vi.spyOn(chainClock, 'pace').mockReturnValue({ realMs: 0, chainMs: 0, rate: 0, untilMs: 0 });
+  const wallMs = vi.spyOn(chainClock, 'wallMs').mockReturnValue(0);
+  onTestFinished(() => {
+    for (const spy of [pace, wallMs]) spy.mockRestore();
+    vi.useRealTimers();
+  });
+
+  const priceProblems = vi.fn(() => []);
+  await monitorOf({ priceProblems }, '');
+  const countChecks = (realMs: number) => {
+    priceProblems.mockClear();
+    vi.advanceTimersByTime(realMs);
+    return priceProblems.mock.calls.length;
+  };
+  expect([countChecks(18_000), countChecks(2000)]).toEqual([0, 1]);
+
+  // An advance of a few seconds can hold a whole split.
+  wallMs.mockReturnValue(60_000);
+  expect([countChecks(2000), countChecks(18_000)]).toEqual([1, 0]);
+});
