@@ -12,7 +12,7 @@ export const network = {
     `${many(String(nodes), 'node')}, ${many(String(miners), 'miner')}`,
   tree: 'Block tree',
   treeCaption: (final: string) =>
-    `Each block names its miner. Filled blocks are final on at least one node; the highest is ${final}.`,
+    `Each block names its miner. Filled blocks, up to ${final}, are final on at least one node.`,
   deletedBlocks: 'The nodes have already deleted some dropped blocks, so their miners are unknown.',
   forksAt: (height: string) => `The side branch on the left forks at block ${height}.`,
   finalMark: 'final',

@@ -33,7 +33,7 @@ export const nodes = {
     skew: 'clock skewed',
   },
   findingKinds: { refusal: 'refused a block', stuck: 'stuck', slow: 'far slower than the others' },
-  sharesProcess: 'A node that shares its process with others cannot be paused.',
+  sharesProcess: 'Shared process: cannot be paused',
   /** For the picture, which has little room. */
   faultMarks: {
     partition: 'split',

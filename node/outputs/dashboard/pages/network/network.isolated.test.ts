@@ -135,5 +135,5 @@ it('calls no component healthy before its answer', () => {
 it('says why a node that shares its process cannot be paused', () => {
   const testnet = { ...CALM, verbs: ['pause'], nodes: [listNode('n05'), listNode('n06')] };
   const html = renderHtml(NodeActions, { testnet, selection: { names: ['n05'] } });
-  expect(html).toContain('title="A node that shares its process with others cannot be paused."');
+  expect(html).toContain('title="Shared process: cannot be paused"');
 });
