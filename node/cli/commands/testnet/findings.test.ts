@@ -9,7 +9,7 @@ import { createSurvey } from '../../../daemon/testnet-support/survey.ts';
 import { nodeFolder } from '../../../inputs/community/folder.ts';
 import * as build from '../../../platform/files/node-script.ts';
 import { shellWord } from '../../../platform/util/shell-word.ts';
-import { markRunning, readExample, runWithNodes } from '../../testing/fake-node.ts';
+import { failWith, markRunning, readExample, runWithNodes } from '../../testing/fake-node.ts';
 import { enterSandbox } from '../../testing/sandbox.ts';
 
 const MINERS = ['n01', 'n02', 'n03'];
@@ -75,6 +75,20 @@ describe('a miner whose blocks take 740 ms', () => {
       otherBlocksMs: 40,
       sentBytesPerSecond: 12_300,
     });
+  });
+
+  it('shows in the table of --gossip, with a dash for what a node cannot tell', async () => {
+    const { lines } = await type('status --gossip', {
+      lab_getStatus: byNode((name) => (name === 'n02' ? failWith('RPC_METHOD_NOT_FOUND') : report(name))),
+    });
+
+    expect(lines.slice(1, 6).map((line) => line.replace(/ +/g, ' '))).toEqual([
+      "NODE ITS BLOCKS OTHERS' BLOCKS TRAFFIC IN TRAFFIC OUT",
+      'n01 40 ms 740 ms 0.9 kB/s 12.3 kB/s',
+      'n02 - - - -',
+      'n03 740 ms 40 ms 0.9 kB/s 12.3 kB/s',
+      'n04 - - 0.9 kB/s 12.3 kB/s',
+    ]);
   });
 });
 

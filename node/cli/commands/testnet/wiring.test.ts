@@ -330,6 +330,7 @@ it('has a case for every option, and a refusal for every number', async () => {
   expect(findUntyped(declared, listLines([...ACCEPTED, ...withFiles, ...testedApart]))).toEqual([
     'testnet run --controller-member',
     'testnet up --controller-member',
+    'testnet status --gossip',
     'testnet history --all',
     'testnet heal --wait',
     'testnet add --member',
