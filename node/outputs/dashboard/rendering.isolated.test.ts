@@ -64,7 +64,13 @@ it("says that finality has stopped, in the banner and in the node's health", () 
 });
 
 it('expects no more final blocks once the node warns of the stall', () => {
-  const finalityStall = { isCertain: true, quorum: 0, message: 'finality has stopped', remedy: 'start n01' };
+  const finalityStall = {
+    isCertain: true,
+    miners: 0,
+    quorum: 0,
+    message: 'finality has stopped',
+    remedy: 'start n01',
+  };
   const draw = (code) =>
     renderFrame('live', {
       lab_getNodes: { nodes: [], faults: ['n01 is down'], activeFaults: [], verbs: [], finalityStall },
@@ -209,6 +215,7 @@ it('names the remedy of a stall beside buttons that cannot end it', () => {
   const draw = (outlastsFaults) => {
     const finalityStall = {
       isCertain: true,
+      miners: 0,
       quorum: 0,
       message: 'finality has stopped',
       remedy: 'mine again',

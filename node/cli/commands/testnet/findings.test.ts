@@ -77,6 +77,14 @@ describe('a miner whose blocks take 740 ms', () => {
     });
   });
 
+  it('is not named across machines, whose clocks may differ', async () => {
+    await type('status', { lab_getStatus: byNode(report) });
+    const urls = net.addresses.map(({ url }) => url);
+
+    const { findings, nodes } = await createSurvey({ manifest: net.testnet.manifest, urls })();
+    expect([findings, nodes[2].gossip.ownBlocksMs]).toEqual([[], 740]);
+  });
+
   it('shows in the table of --gossip, with a dash for what a node cannot tell', async () => {
     const { lines } = await type('status --gossip', {
       lab_getStatus: byNode((name) => (name === 'n02' ? failWith('RPC_METHOD_NOT_FOUND') : report(name))),

@@ -1,7 +1,7 @@
 /** The faults in force on a testnet, each kind with a button that ends it. */
 import { useEffect, useState } from 'react';
 import { Link } from 'wouter';
-import type { ActiveFault } from '../../../daemon/rpc/schema/lab.ts';
+import type { ActiveFault, FinalityStall } from '../../../daemon/rpc/schema/lab.ts';
 import { toSentence } from '../format.ts';
 import { messages } from '../messages.ts';
 import { type Act, runAction, useIsStoppingSelf } from '../rpc/actions.ts';
@@ -72,10 +72,16 @@ function useVisited(): [readonly Remedy[], (remedy: Remedy) => void] {
   return [visited, (remedy) => setVisited([remedy, ...visited.filter(({ verb }) => verb !== remedy.verb)])];
 }
 
-/** Whether the newest blocks still have a quorum of miners, whose votes may make earlier ones final. */
-function hasRecentQuorum({ branches }: Testnet, quorum: number): boolean {
-  const recent = branches[0]?.blocks.slice(0, VOTING_BLOCKS) ?? [];
-  return new Set(recent.map(({ author }) => author)).size >= quorum;
+/** Whether the miners of the newest blocks, with those that remain, are a quorum. Their votes may make earlier blocks final. */
+function hasRecentQuorum({ branches, nodes }: Testnet, { miners, quorum }: FinalityStall): boolean {
+  const [trunk] = branches;
+  const authors = new Set(trunk?.blocks.slice(0, VOTING_BLOCKS).map(({ author }) => author));
+  const gone = nodes.filter(
+    ({ name, member }) => member !== null && authors.has(member) && !trunk!.nodes.includes(name),
+  );
+
+  // A miner that is banned or idle may still follow the chain.
+  return Math.max(authors.size, miners + gone.length) >= quorum;
 }
 
 /** Whether the node warns of a stall. By then, the votes from before the fault are used up. */
@@ -91,7 +97,7 @@ function listSentences(testnet: Testnet, hasButtons: boolean, hasStalled: boolea
 
   const buttonsSuffice = hasButtons && !stall.outlastsFaults;
   const notice = buttonsSuffice ? stall.message : `${stall.message}; ${stall.remedy}`;
-  const mayFinalise = stall.isCertain && !hasStalled && hasRecentQuorum(testnet, stall.quorum);
+  const mayFinalise = stall.isCertain && !hasStalled && hasRecentQuorum(testnet, stall);
   return mayFinalise ? [...faults, notice, text.stillFinal] : [...faults, notice];
 }
 

@@ -74,23 +74,25 @@ it('names a refusal and the builds, and offers Heal only where it can help', () 
 });
 
 it.each([
-  [20, true],
-  [42, false],
-])(
-  'at height %i, expects final blocks from ten miners of which four died at 12: %s',
-  (height, isExpected) => {
-    const blocks = listBlocks('a', height, 1, (at) => `p-${at % (at > 12 ? 6 : 10)}`);
-    const finalityStall = {
-      isCertain: true,
-      quorum: 7,
-      message: 'finality has stopped',
-      remedy: 'start them',
-    };
+  [20, 'all mine', (at) => at % (at > 12 ? 6 : 10), true],
+  [20, 'two mine', (at) => (at > 12 ? 0 : 9), true],
+  [42, 'all mine', (at) => at % (at > 12 ? 6 : 10), false],
+])('at height %i, after four of ten miners died at 12, where %s', (height, _, findMiner, mayFinalise) => {
+  const nodes = Array.from({ length: 10 }, (_, i) => listNode(`n${i}`, { member: `p-${i}` }));
+  const blocks = listBlocks('a', height, 1, (at) => `p-${findMiner(at)}`);
+  const branches = [{ blocks, nodes: nodes.slice(0, 6).map(({ name }) => name) }];
+  const finalityStall = {
+    isCertain: true,
+    miners: 6,
+    quorum: 7,
+    message: 'finality has stopped',
+    remedy: '',
+  };
 
-    const text = renderBanner({ branches: [{ blocks }], finalityStall });
-    expect(text.includes('can still become final')).toBe(isExpected);
-  },
-);
+  expect(renderBanner({ nodes, branches, finalityStall }).includes('can still become final')).toBe(
+    mayFinalise,
+  );
+});
 
 it.each([
   [24, 14, ['a18', 'a19', 'a20', 'a21', 'a22', 'a23', 'a24']],
