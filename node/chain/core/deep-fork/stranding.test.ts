@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { ancestorAt } from '../../consensus/header-chain.ts';
 import { meterSigner } from '../../market/testing/helpers.ts';
 import { NO_KEY } from '../../protocol/authorities.ts';
+import { MAX_HEADERS } from '../../protocol/wire.ts';
 import { addHeader, addSignal, extend, genesisNode, miners, startAmong } from '../testing/forked-peers.ts';
 
 const ALL = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9];
@@ -113,6 +114,13 @@ describe.each(['full', 'light'])('a %s node', (kind) => {
     node.effects.length = 0;
     node.run(12);
     expect(new Set(node.effects.flatMap(({ requestId, peer }) => (requestId < 0 ? peer : []))).size).toBe(8);
+  });
+
+  it('examines the others although one peer answers with the same fork for ever', () => {
+    const liar = { tip: extend(common, [9], MAX_HEADERS), authors: [9], repeats: true };
+    const branch = { tip: extend(common.parent, ALL, 30), authors: ALL };
+
+    expect(startAmong(kind, own, [liar, branch, branch]).run(12).cause).toBe('stranded');
   });
 
   it('does not take a higher final block from keys that it has retired', () => {

@@ -159,12 +159,16 @@ function* examinePeer(source: Source, watch: Watch): Task<DownloadOutcome> {
 
   while (chain.final() === watch.final && needsHeaders(chain, watch, suspect)) {
     const limit = suspect.walk === null ? FIRST_HEADERS : MAX_HEADERS;
-    const locator = buildLocator(chain, suspect.walk?.top ?? watch.final);
+    const reached = suspect.walk?.top;
+    const locator = buildLocator(chain, reached ?? watch.final);
     const request = encode(HeadersRequest, { locator, limit });
     const headers = yield* requestFromPeer(source, 'headers', request, HeadersAnswer);
 
     const count = headers === null || headers.length === 0 ? 0 : readHeaders(source, watch, suspect, headers);
-    const hasMore = count >= limit;
+
+    // A peer that sends the same headers again would otherwise keep the others from being examined, for ever.
+    const isRepeating = reached !== undefined && (suspect.walk?.top.height ?? 0) < reached.height + count;
+    const hasMore = count >= limit && !isRepeating;
     suspect.isExamined ||= !hasMore;
     if (count === 0 && suspect.branch === null) return 'failed';
 

@@ -86,12 +86,14 @@ export interface Branch {
   authors?: readonly number[];
   /** Headers up to this height are pruned. */
   floor?: number;
+  /** It ignores locators, and always answers from the genesis. */
+  repeats?: boolean;
 }
 
 type Request = Extract<Effect, { type: 'request' | 'askFull' }>;
 
 /** A peer serves neither blocks nor their facts. */
-function answer({ tip, floor = 0 }: Branch, { protocol, bytes }: Request): Uint8Array | null {
+function answer({ tip, floor = 0, repeats }: Branch, { protocol, bytes }: Request): Uint8Array | null {
   if (protocol === 'follow') return encode(FollowAnswer, { ...FollowAnswer.defaultValue(), tip: tip.id });
   if (protocol === 'status') {
     const claim = { genesisId: genesisNode.id, tipId: tip.id, tipHeight: tip.height, work: tip.work };
@@ -101,7 +103,7 @@ function answer({ tip, floor = 0 }: Branch, { protocol, bytes }: Request): Uint8
 
   const { locator, limit } = HeadersRequest.deserialize(bytes);
   const ids = new Set(locator.map((id) => id.toHex()));
-  let common = tip;
+  let common = repeats ? genesisNode : tip;
   while (common.height > 0 && !ids.has(common.idHex)) common = common.parent!;
 
   const count = common.height < floor ? 0 : Math.min(limit, MAX_HEADERS);
