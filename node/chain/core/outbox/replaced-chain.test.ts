@@ -104,6 +104,23 @@ it('does not wait for a height that a newer, shorter chain will reach much later
   expect(node.fates.at(0)).toEqual(['waiting', null]);
 });
 
+it('leaves a final write alone although an earlier one was dropped at a tip that was then orphaned', async () => {
+  const branch = closeGate(extend(mineBranch(2), 1, { held: [order(1)] }));
+  const records = await settle([order(1), order(2)], branch);
+
+  const { store } = await startNode({ records });
+  const dropped = { ...store.stored.entries[1], block: { height: 1, idHex: 'ab'.repeat(32) } };
+  await store.save({ entries: [dropped], removed: [], requests: new Map(), sync: true });
+
+  const node = await startNode({ records });
+  await follow(node, branch);
+  expect([node.fates, node.sent]).toEqual([[], []]);
+  expect(listFates(node)).toEqual([
+    ['final', true],
+    ['expired', true],
+  ]);
+});
+
 it('finds a write that had expired, but never offers one again', async () => {
   const records = await settle([order(1), order(2)], closeGate(mineBranch(1)));
   const node = await startNode({ records });

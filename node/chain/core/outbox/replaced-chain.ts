@@ -18,7 +18,7 @@ export function reopenAbandoned(machine: OutboxMachine): void {
   const tip = chain.tip();
 
   // A node that downloads its chain again may still reach a higher block. But it cannot once its tip is newer than all
-  // the blocks from before this start, or once it has passed a lower one by.
+  // the blocks from before this start, or once it has passed a lower final one by.
   let isReachable =
     tip.timestampMs <= latestTimestampMs(machine.startedMs!, chain.rules.genesis.params.spacingMs);
 
@@ -35,8 +35,9 @@ export function reopenAbandoned(machine: OutboxMachine): void {
     const onMain = ifReadable(() => chain.mainChainAt(height));
     const isAbandoned = onMain !== undefined && onMain?.idHex !== idHex;
     if (isAbandoned) {
+      // A dropped entry rests on the tip of its time, which an ordinary reorganisation may have replaced.
+      if (entry.status === 'final') isReachable = false;
       reopen(machine, entry);
-      isReachable = false;
     }
 
     if (isAbandoned || height <= chain.finalOnDisk().height) unconfirmed.delete(entry);
