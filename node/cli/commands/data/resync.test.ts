@@ -3,7 +3,10 @@ import { resolve } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
 import { createGenesisBlock } from '../../../chain/consensus/genesis.ts';
 import { createTestChain } from '../../../chain/consensus/testing/helpers.ts';
+import { addSignal, genesisNode } from '../../../chain/core/testing/forked-peers.ts';
+import { NO_KEY } from '../../../chain/protocol/authorities.ts';
 import { genesisToJson } from '../../../chain/protocol/genesis-file.ts';
+import { putHeader } from '../../../daemon/store/chain/archive/records.ts';
 import { findSignedUpTo, readGuards } from '../../../daemon/store/chain/guards.ts';
 import { encodeAuthored } from '../../../platform/storage/authored.ts';
 import { decodeCommit, encodeCommit } from '../../../platform/storage/commit.ts';
@@ -22,6 +25,7 @@ function buildGenesisText(miners) {
 
 const SEVERAL_MINERS = buildGenesisText(3);
 const ONE_MINER = buildGenesisText(1);
+const FOUNDERS = createTestChain({ members: 3, miners: 3 }).rules.genesis.miners;
 
 beforeEach(() => {
   enterSandbox();
@@ -90,6 +94,28 @@ it('leaves the blocks of a chain with one miner, until the user confirms', async
 
   expect((await resync('--yes')).code).toBe(0);
   expect(await readChain('chain')).toMatchObject({ height: null, signed: [1, 2, 3] });
+});
+
+it('also asks on a chain that has come down to one miner, by the changes on its own branch', async () => {
+  const remove = (parent, member) =>
+    addSignal(parent, 0, { kind: 'change', member, oldKey: FOUNDERS[member].key, newKey: NO_KEY });
+  const twoLeft = remove(genesisNode, 2);
+  const oneLeft = remove(twoLeft, 1);
+  const storeTip = ({ id: tipId, height: tipHeight }) => {
+    const commit = encodeCommit({ sequence: 1n, tipId, tipHeight, finalHeight: 0, snapshotHeight: 0 });
+    const ops = [
+      putHeader(twoLeft.signed),
+      putHeader(oneLeft.signed),
+      { type: 'put', key: tipKey(), value: commit },
+    ];
+    return inStore('chain', (store) => store.write(ops, { sync: false }));
+  };
+
+  await storeTip(oneLeft);
+  expect([(await resync()).code, listDatabases()]).toEqual([2, ['chain']]);
+
+  await storeTip(twoLeft);
+  expect((await resync()).code).toBe(0);
 });
 
 it('prints an undo that keeps the signatures made since', async () => {

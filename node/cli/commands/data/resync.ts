@@ -5,6 +5,7 @@ import {
   emptyDatabase,
   type Replacement,
   readStoredHeight,
+  readStoredMiners,
   restoreDatabase,
 } from '../../../daemon/store/chain/checkpoint/replace.ts';
 import { readGenesis } from '../../../daemon/store/chain/open-chain.ts';
@@ -49,12 +50,12 @@ function chooseDatabase(folder: DataFolder): string {
 }
 
 /** A sole miner may not sign its blocks again, so its chain stops for good unless a peer has them. Throws USAGE. */
-function requireSeveralMiners(folder: DataFolder): void {
+async function requireSeveralMiners(folder: DataFolder): Promise<void> {
   const { genesis } = readGenesis(folder.genesis, { development: true });
-  if (genesis.miners.length > 1) return;
+  if (genesis.miners.length > 1 && (await readStoredMiners(folder.chain, genesis, LOG)).length > 1) return;
 
   throw usageError(
-    'this chain was founded with one miner, and cannot go on if this node has the only copy of its blocks; nothing was changed',
+    'this chain has or began with one miner, and cannot go on if this node has the only copy of its blocks; nothing was changed',
     'if another full node has all the blocks, add --yes to confirm',
   );
 }
@@ -76,7 +77,7 @@ function describeCheckpoint(folder: DataFolder): string[] {
 
 async function setAside(folder: DataFolder, database: string, args: ResyncArguments): Promise<void> {
   // A light node has no blocks that another node could need.
-  if (database === folder.chain && !args.yes) requireSeveralMiners(folder);
+  if (database === folder.chain && !args.yes) await requireSeveralMiners(folder);
 
   const replacement = await emptyDatabase(database, LOG);
   const { aside } = replacement;

@@ -61,6 +61,17 @@ it('empties a database for a resync, except for its guards, and keeps the old on
   expect(await has(`${dir}.until-15`, authoredKey(id(1)), tipKey())).toEqual([true, true]);
 });
 
+it('empties a database although an interrupted replacement holds a chain', async () => {
+  const commit = { sequence: 1n, tipId: id(6), tipHeight: 640, finalHeight: 640, snapshotHeight: 640 };
+  await inStore(`${dir}.next`, (store) => put(store, tipKey(), encodeCommit(commit)));
+  await inStore(`${dir}.next`, (store) => put(store, authoredKey(id(2))));
+  await inStore(dir, (store) => put(store, authoredKey(id(1))));
+  await emptyDatabase(dir, log);
+
+  expect(await has(dir, authoredKey(id(1)), authoredKey(id(2)), tipKey())).toEqual([true, true, false]);
+  expect(readdirSync(root).sort()).toEqual(['chain', 'chain.until-15', 'chain.until-640']);
+});
+
 it('leaves the folder as it was after an incomplete download', async () => {
   await prepare(false);
   await finishReplacement(dir, log);

@@ -5,6 +5,8 @@
 import { existsSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { HeaderNode } from '../../../../chain/consensus/header-chain.ts';
+import { advanceSchedule, initialSchedule } from '../../../../chain/consensus/miner-set.ts';
+import type { Genesis, Miner, SignedHeader } from '../../../../chain/protocol/types.ts';
 import { followLinks, renameWhenFree, syncDirectory } from '../../../../platform/files/atomic-write.ts';
 import { type CommitRecord, decodeCommit } from '../../../../platform/storage/commit.ts';
 import type { Store, StoreOp } from '../../../../platform/storage/interface.ts';
@@ -12,7 +14,9 @@ import { familyRange, headerKey, heightRange, tipKey } from '../../../../platfor
 import type { StoreLog } from '../../../../platform/storage/level-open.ts';
 import { openLevelStore } from '../../../../platform/storage/level-store.ts';
 import { nullIfDamaged } from '../../../../platform/storage/store-errors.ts';
+import { readExtent } from '../archive/records.ts';
 import { inheritUnguardedHeight, readGuards } from '../guards.ts';
+import { readHeaders } from '../stored-records.ts';
 
 /** The records that do not follow from the chain. A light node's statements stay behind, since they would have a gap. */
 const KEPT_FAMILIES = ['authored', 'addresses'] as const;
@@ -120,9 +124,13 @@ export async function finishReplacement(link: string, log: StoreLog): Promise<vo
 }
 
 /** Replaces a stopped node's database with one that holds only the kept records. */
-export function emptyDatabase(link: string, log: StoreLog): Promise<Replacement> {
+export async function emptyDatabase(link: string, log: StoreLog): Promise<Replacement> {
   const dir = followLinks(link);
-  return replaceWith(dir, `${dir}.next`, log);
+  const next = `${dir}.next`;
+
+  // An interrupted undo or start from a checkpoint has left a chain there, which must not pass for the empty database.
+  if ((await readStoredHeight(next, log)) !== null) await finishReplacement(link, log);
+  return replaceWith(dir, next, log);
 }
 
 /** The height of the chain in the database `dir`; null if that is no database, or has no chain. */
@@ -130,6 +138,26 @@ export async function readStoredHeight(dir: string, log: StoreLog): Promise<numb
   // Opening any other folder would create a database in it.
   if (!existsSync(join(dir, 'data', 'CURRENT'))) return null;
   return (await withStore(dir, log, readCommit))?.tipHeight ?? null;
+}
+
+/** The miners after all changes on the chain in the database `dir`, as far as its headers are readable. */
+export function readStoredMiners(dir: string, genesis: Genesis, log: StoreLog): Promise<readonly Miner[]> {
+  return withStore(dir, log, async (store) => {
+    const { top, changes } = readExtent(store);
+    const { headers } = await readHeaders(store, top);
+    const commit = await readCommit(store);
+
+    const unarchived: SignedHeader[] = [];
+    for (let signed = commit && headers.get(commit.tipId.toHex()); signed;) {
+      unarchived.push(signed);
+      signed = headers.get(signed.header.body.parent.toHex());
+    }
+
+    let schedule = initialSchedule(genesis.miners);
+    for (const signed of [...changes, ...unarchived.reverse()])
+      schedule = advanceSchedule(schedule, signed, 0);
+    return schedule.decreed.miners;
+  });
 }
 
 /** Gives a stopped node the database `earlier` again, with the guards that it has written since. */
