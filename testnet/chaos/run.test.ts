@@ -17,9 +17,17 @@ function scriptMiners() {
   const { testnet, addresses, exit } = scriptTestnet();
   for (const { name, url } of addresses) markRunning(nodeFolder(testnet.dir, name), url);
 
-  const mining = { enabled: true, member: null };
-  const authorities = { miners: [0, 1, 2].map((i) => ({ member: `p-000${i}` })), asOf: { height: 40 } };
-  const batch = async () => [mining, authorities].map((result) => ({ ok: true, result }));
+  const results = {
+    chain_getInfo: { height: 40 },
+    net_peers: [],
+    mining_getInfo: { enabled: true, member: null },
+    regulator_getAuthorities: {
+      miners: [0, 1, 2].map((i) => ({ member: `p-000${i}` })),
+      asOf: { height: 40 },
+    },
+  };
+  const batch = async (calls) =>
+    calls.map(({ method }) => ({ ok: method in results, result: results[method] }));
   vi.spyOn(clientPool, 'clientOf').mockReturnValue({ batch });
 
   vi.spyOn(control, 'killNode').mockImplementation(async (_, name) => exit(name));

@@ -55,6 +55,8 @@ it("shows a stopped testnet's failures, and not its orderly stops", () => {
     meters: null,
     guests: [],
     faults: [],
+    findings: [],
+    builds: [],
     community: null,
   };
 
