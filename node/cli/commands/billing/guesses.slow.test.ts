@@ -177,7 +177,7 @@ describe('a register beside the values', () => {
   });
 
   it("is not a heat pump's own", () => {
-    const heat = (day) => 9000 + ((day * 7) % 5) * 2500;
+    const heat = (day) => 3000 + ((day * 7) % 5) * 500;
     const toCells = (day) => [5_000_000 + sumUntil(day, heat), dailyWh(day)].map(kwh);
     expect(read(writeDays('Heat pump meter reading (kWh),Import (kWh)', toCells))).toMatchObject(
       closesWith(sumUntil(29)),
