@@ -9,8 +9,11 @@ import {
   coverEachOther,
   type FileSeries,
   isDrawn,
+  mergeSeries,
   type Origin,
+  overlaps,
   periodOf,
+  type Series,
 } from './series.ts';
 import { factorSchema, type ProfileSource, profileSourceSchema } from './source.ts';
 
@@ -114,15 +117,25 @@ export const isOneWay = (direction: MeterDirection | undefined): direction is 'i
 
 type Channels = Partial<Record<Channel, { readonly byFile: readonly FileSeries[] }>>;
 
+/** Whether two downloads may be a meter's two directions: they are of the same time, or mostly differ where they overlap. */
+export function areTwins(one: Series, other: Series): boolean {
+  if (!overlaps(periodOf(one), periodOf(other))) return false;
+  if (coverEachOther(periodOf(one), periodOf(other))) return true;
+
+  const { conflicts, overlaps: common } = mergeSeries([one, other]);
+  return 2 * conflicts > common;
+}
+
 /**
- * The period of each direction in each file. Of two downloads of the same time that are both headed as consumption, the
- * one whose title states feed-in is the other direction.
+ * The period of each direction in each file. Of twins that are both headed as consumption, the one whose title states
+ * feed-in is the other direction.
  */
 export function listFileFlows(meters: readonly { readonly channels: Channels }[]) {
   const flows = meters.flatMap(({ channels }) =>
     CHANNELS.flatMap((channel) =>
       (channels[channel]?.byFile ?? []).map(({ series, origin }) => ({
         ...periodOf(series),
+        series,
         path: origin!.path,
         layout: origin!.layout,
         isDraw: isDrawn(channel),
@@ -133,7 +146,7 @@ export function listFileFlows(meters: readonly { readonly channels: Channels }[]
 
   const untitled = flows.filter(({ isDraw, isTitled }) => isDraw && !isTitled);
   return flows.map((flow) =>
-    flow.isTitled && untitled.some((other) => coverEachOther(flow, other))
+    flow.isTitled && untitled.some((other) => areTwins(flow.series, other.series))
       ? { ...flow, isDraw: false }
       : flow,
   );
@@ -154,7 +167,9 @@ export function bindToFiles(
     if (latest === undefined) return [];
 
     // A meter that gains a second direction keeps its one direction in the files from before.
-    const partners = flows.filter((other) => other.isDraw !== flow.isDraw && coverEachOther(flow, other));
+    const isBeside = (other: typeof flow) =>
+      flow.isTitled || other.isTitled ? areTwins(flow.series, other.series) : coverEachOther(flow, other);
+    const partners = flows.filter((other) => other.isDraw !== flow.isDraw && isBeside(other));
     const oneWay = selectDirections(choices, flow).filter(({ direction }) => isOneWay(direction));
     const given = partners.length > 0 ? latest : (findConfirmedDirection(oneWay, flow) ?? latest);
     if (isOneWay(given) && partners.length > 0) return [];

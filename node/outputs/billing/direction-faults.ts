@@ -2,6 +2,7 @@
 import { listAnswers, type SavedMeter } from '../../inputs/community/file/saved-meters.ts';
 import { followsSun } from '../../inputs/meter-exports/daylight.ts';
 import {
+  areTwins,
   findDirectionChoice,
   findUsualChoice,
   isOneWay,
@@ -9,12 +10,10 @@ import {
 } from '../../inputs/meter-exports/meter-choices.ts';
 import {
   type Channel,
-  coverEachOther,
   type FileSeries,
   isDrawn,
   type MeterlessEntry,
   type Period,
-  periodOf,
   type Series,
   sliceSeries,
 } from '../../inputs/meter-exports/series.ts';
@@ -134,8 +133,7 @@ interface TitleConflict {
 /** Finds a file that is read as a draw, although its title states feed-in. The meter's own export explains such a title. */
 function findTitleConflict(flow: DirectedFlow): TitleConflict | undefined {
   const files = selectFiles(flow.byFile, flow.span);
-  const isBeside = (file: FileSeries, other: FileSeries) =>
-    coverEachOther(periodOf(file.series), periodOf(other.series));
+  const isBeside = (file: FileSeries, other: FileSeries) => areTwins(file.series, other.series);
 
   const titled = files.filter(({ origin }) => origin!.feedInTitle !== undefined);
   const file = titled.find((own) => !listOppositeFiles(flow).some((other) => isBeside(own, other)));

@@ -74,6 +74,27 @@ describe('a title that states feed-in above a heading of consumption', () => {
     expect(read('2026-07').stop).toContain('has the title');
   });
 
+  it('does the same if the feed-in begins late, and its download reaches far into the next days', () => {
+    const { set, read } = startLane({
+      'flat (1)': writeTitled('Energierichtung,Einspeisung', fed, [778, 900]),
+      flat: writeTitled('Energierichtung,Verbrauch', use),
+    });
+
+    const directions = listEntries(read('2026-07').stop).slice(0, 1);
+    set({ meterChoices: [...directions, { meter: 'flat', exportFrom: '2026-07-03' }] });
+    expect(read('2026-07')).toMatchObject({ stop: '', energy: [[sumJuly(use), sumWh(fed, [778, 816])]] });
+  });
+
+  it('takes two downloads that agree where they overlap for one direction, although only one has the title', () => {
+    const { set, read } = startLane({
+      'flat (1)': writeTitled('Energierichtung,Einspeisung', fed, [792, 900]),
+      flat: writeTitled('Lastgang', fed),
+    });
+
+    set({ meterChoices: listEntries(read('2026-07').stop).slice(0, 1) });
+    expect(read('2026-07')).toMatchObject({ stop: '', energy: [[0, sumJuly(fed)]] });
+  });
+
   it('needs no answer from a member who names the file as its export', () => {
     const members = [{ name: 'Flat', export: { file: 'd/flat.csv' } }];
     const { set, read } = startLane({ flat: writeTitled('Energierichtung,Einspeisung') }, members);
