@@ -53,21 +53,29 @@ interface Claim {
   readonly isTaken: boolean;
 }
 
+/** Lists the names that a file or folder has. "Otto August" has two, unless a member has both words as its name. */
+function listNames(part: string, listed: readonly string[]): string[] {
+  const names = listed.filter((name) => isNamed(part, name));
+  const isWithin = (name: string, other: string) =>
+    other.length > name.length && foldName(other).includes(foldName(name));
+  return names.filter((name) => !names.some((other) => isWithin(name, other)));
+}
+
 function listClaims(downloads: readonly Download[], listed: readonly string[]): Claim[] {
   const isMonthly = (name: string) => listMonths(name).length > 0;
-  const longestFirst = listed.filter(isMonthly).sort((a, b) => b.length - a.length);
-  if (longestFirst.length === 0) return [];
+  const monthly = listed.filter(isMonthly);
+  if (monthly.length === 0) return [];
   const others = new Set(listed.filter((name) => !isMonthly(name)).map(foldId));
 
   return downloads.map((download) => {
     const parts = splitPath(download.file);
-    const found = parts.map((part) => longestFirst.find((name) => isNamed(part, name)));
-    const plain = parts.filter((_, depth) => found[depth] === undefined);
+    const found = parts.map((part) => listNames(part, monthly));
+    const plain = parts.filter((_, depth) => found[depth]!.length === 0);
     const ids = plain.flatMap((part) => [part, undated(part), ...(part.match(/[\p{L}\d]{6,}/gu) ?? [])]);
 
     return {
       download,
-      names: found.flatMap((name, depth) => (name === undefined ? [] : { name, depth })),
+      names: found.flatMap((names, depth) => names.map((name) => ({ name, depth }))),
       isTaken: [download.isStated ? download.id : [], ids].flat().some((id) => others.has(foldId(id))),
     };
   });
@@ -83,7 +91,10 @@ function isDate({ download }: Claim, depth: number, all: readonly Claim[]): bool
     if (other.download === download || theirs.length !== parts.length || !isBeside(theirs)) return false;
 
     // A month's folder holds other members' files, and a member's folder does not.
-    if (theirs[depth] === parts[depth]) return other.isTaken && depth < parts.length - 1;
+    const isOfOtherMember = ({ name, depth: own }: Claim['names'][number]) =>
+      own > depth && !isNamed(parts[depth]!, name) && !namesOwnMonth(name, other.download);
+    if (theirs[depth] === parts[depth])
+      return depth < parts.length - 1 && (other.isTaken || other.names.some(isOfOtherMember));
 
     // "inverter/April.csv" continues "inverter/March.csv".
     const isListed = other.names.some((own) => own.depth === depth);

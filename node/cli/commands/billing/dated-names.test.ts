@@ -17,6 +17,8 @@ describe("a member's name", () => {
     ['June,Huber', 'June/June,July/June,June/Huber,July/Huber'],
     ['June,Huber', 'June/June,June/July,Huber/June,Huber/July'],
     ['June,Otto', 'June/June,July/June,June/Otto,July/Otto'],
+    ['Jan,July', 'Jan June 2026,Jan July 2026,July June 2026,July July 2026'],
+    ['Jan Otto,Otto', 'Jan Otto 2026-06,Jan Otto 2026-07,Otto 2026-06,Otto 2026-07'],
     ['Huber,meier', 'Huber,huber_Juli,MEIER/2026-06,Meier/2026-07'],
   ])('finds the files of %s among %s', (names, paths) => {
     const files = paths.split(',').map((path, i) => [path, write(i >> 1, i % 2 ? EARLY_JULY : LATE_JUNE)]);
@@ -43,6 +45,13 @@ describe("a member's name", () => {
     },
   ])("gives a member July no month's file of another meter (%#)", (files) => {
     const { stop } = startLane(files, toMembers(['Huber', 'July'])).read('2026-07');
+    expect(stop).toMatch(/^"July": no import .*none found at all\)$/);
+  });
+
+  it("takes a folder July for a month if it holds Otto's file", () => {
+    const files = { 'July/Otto': write(0, EARLY_JULY), 'July/neighbour': write(1, EARLY_JULY) };
+    const { stop } = startLane(files, toMembers(['Otto', 'July'])).read('2026-07');
+
     expect(stop).toMatch(/^"July": no import .*none found at all\)$/);
   });
 });
