@@ -79,6 +79,7 @@ export const isSameButForDates = (one: string, other: string): boolean =>
 
 interface LayoutEntry {
   readonly layout?: string | readonly string[] | undefined;
+  readonly unit?: string | undefined;
 }
 
 export const namesLayout = (
@@ -87,9 +88,23 @@ export const namesLayout = (
   isSame = isSameLayout,
 ): boolean => [named].flat().some((own) => isSame(own, layout));
 
-/** The entries that name this layout, or none. Only if no entry names it exactly do those with other dates apply. */
+/** Whether the entries give their layouts different units. Of those for one layout, the last counts. */
+function haveSeveralUnits(entries: readonly LayoutEntry[]): boolean {
+  const units = entries.flatMap(({ layout = [], unit }) =>
+    unit === undefined ? [] : [layout].flat().map((name) => [name, unit] as const),
+  );
+  return new Set(new Map(units).values()).size > 1;
+}
+
+/**
+ * The entries that name this layout, or none. Those with other dates apply only if no entry names it exactly, and they
+ * agree on the unit.
+ */
 export function selectByLayout<T extends LayoutEntry>(entries: readonly T[], layout: string): T[] {
-  const isSame = entries.some((entry) => namesLayout(entry, layout)) ? isSameLayout : isSameButForDates;
+  const isExact =
+    entries.some((entry) => namesLayout(entry, layout)) ||
+    haveSeveralUnits(entries.filter((entry) => namesLayout(entry, layout, isSameButForDates)));
+  const isSame = isExact ? isSameLayout : isSameButForDates;
   return entries.filter((entry) => entry.layout === undefined || namesLayout(entry, layout, isSame));
 }
 

@@ -102,4 +102,19 @@ describe('a heading with a date', () => {
     set({ [list]: [july], fileChoices: list === 'fileChoices' ? [june, july] : [june] });
     expect(read('2026-06').energy).toEqual([[JUNE_WH, 0]]);
   });
+
+  it.each([
+    ['fileChoices', {}],
+    ['meterChoices', { meter: 'flat' }],
+  ])('is asked for its unit if the entries of other dates in %s disagree', (list, keys) => {
+    const { set, read } = start('Bezug ab 28.06.2026', 'Bezug ab 01.07.2026');
+    const toEntry = (day, unit) => ({ ...keys, layout: `Start | Bezug ab ${day}.2026`, unit });
+    const entries = [toEntry('01.05', 'kWh'), toEntry('28.06', 'Wh')];
+
+    set({ [list]: entries });
+    expect(read('2026-07').stop).toContain('In which unit');
+
+    set({ [list]: [...entries, toEntry('28.06', 'kWh')] });
+    expect(read('2026-07')).toMatchObject({ stop: '', energy: [[JULY_WH, 0]] });
+  });
 });
