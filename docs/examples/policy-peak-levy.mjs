@@ -1,6 +1,6 @@
 /**
  * A regulator that relieves the community's peak. In turin-100 that is the early morning, when cars charge and
- * batteries are empty. Grid import costs 0.20 more per kWh from 17 to 9 h, so the homes store energy by day.
+ * batteries are empty. Unshared import costs 0.20 more per kWh from 17 to 9 h, so the homes store energy by day.
  * A levy on the peak hours alone would make a higher peak in the hour before it starts.
  */
 const FROM_HOUR = 17;

@@ -1,6 +1,6 @@
 /**
- * The built-in policy rush-hours, as a file to copy and change. It levies grid import from 06:00 to 09:00, and export
- * from 14:00 to 16:00. It promises no reward: the chain refunds the levies in equal shares at the end of each day.
+ * The built-in policy rush-hours, as a file to copy and change. It levies unshared import from 06:00 to 09:00, and
+ * export from 14:00 to 16:00. It promises no reward: the chain refunds the levies in equal shares at each day's end.
  * The measure always counts these five hours, so choose another one if you move the levies.
  */
 function chooseRates(hour) {

@@ -38,7 +38,7 @@ export const EN = {
   trades: 'Price difference from your trades',
   'trade-fees': 'Fees on your trades',
   imbalance: 'Traded electricity that was not delivered, used or shared',
-  'import-levy': 'Levy on unshared consumption at announced times',
+  'import-levy': 'Levy on unshared electricity taken at announced times',
   'export-levy': 'Levy on unshared feed-in at announced times',
   'shared-reward': 'Reward for sharing at announced times',
   rewards: 'Rewards and refunds',
