@@ -7,6 +7,7 @@ import { shellWord } from '../../platform/util/shell-word.ts';
 import type { Finding, LabNetwork, LabNode } from '../rpc/schema/lab.ts';
 import type { SyncReport } from '../rpc/schema/node.ts';
 import { askNodes, type NodeAnswer } from './ask-node.ts';
+import { isOwnerBan } from './ban-links.ts';
 import { describeBuilds, listRefusals, markDisputed } from './disputes.ts';
 import { isGuestRule } from './faults-file.ts';
 import { type Listing, listLocalTestnet } from './listing.ts';
@@ -49,23 +50,36 @@ function formatAddress({ node, said }: NodeAnswer, addressee: Addressee): string
   return node.pid === null ? ` --rpc ${node.url}` : ` --node ${node.name}`;
 }
 
+/** Whether a heal may give a stuck node the peers that it needs. No peer ends safe mode. */
+function mayHealHelp(
+  { faults }: Listing,
+  answers: readonly NodeAnswer[],
+  { name, cause }: { name: string; cause: SyncReport['cause'] },
+): boolean {
+  if (cause === 'safe-mode') return false;
+
+  const rules = Object.values(faults.links).flat();
+  if (rules.some((rule) => isCutting(rule) && !isGuestRule(rule))) return true;
+
+  // A ban may keep it from the only peer that still has its next block.
+  const lifted = markDisputed(faults.bans, answers).filter((ban) => !isOwnerBan(ban) && !ban.isDisputed);
+  return cause === 'pruned' && lifted.some(({ node, peer }) => node === name || peer === name);
+}
+
 /** One finding for each cause, in the words of its first node. Full nodes come first, and must be corrected first. */
-function findStuck({ faults }: Listing, answers: readonly NodeAnswer[]): Finding[] {
+function findStuck(listing: Listing, answers: readonly NodeAnswer[]): Finding[] {
   const stuck = answers.flatMap((answer) => {
     const sync = answer.said?.status?.sync;
     const isNamed = sync?.state === 'stuck' && !EXPLAINED_CAUSES.includes(sync.cause);
     return isNamed ? { ...sync, name: answer.node.name, answer } : [];
   });
 
-  // A cut may be all that keeps a node from the peers that would help it.
-  const rules = Object.values(faults.links).flat();
-  const outlastsHeal = !rules.some((rule) => isCutting(rule) && !isGuestRule(rule));
-
   return [...Map.groupBy(stuck, ({ cause }) => cause).values()].map((alike) => {
     const { name, detail, remedy, answer } = alike[0]!;
     const nodes = alike.map((node) => node.name);
     const subject = nodes.length === 1 ? name : `${listNames(nodes)} are stuck; ${name}`;
     const advice = addressCommands(remedy ?? '', (addressee) => formatAddress(answer, addressee));
+    const outlastsHeal = !alike.some((node) => mayHealHelp(listing, answers, node));
     return { kind: 'stuck', nodes, text: `${subject} is ${detail}${advice && `; ${advice}`}`, outlastsHeal };
   });
 }

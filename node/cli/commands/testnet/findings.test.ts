@@ -184,12 +184,28 @@ describe('a stuck node', () => {
     expect([code, err]).toEqual([7, `error: ${NO_HELP} (CHECK_FAILED)\n${describeStuck('n04')}\n`]);
   });
 
-  it('may be helped by a heal while a link is cut', async () => {
+  it.each([
+    ['pruned', false],
+    ['safe-mode', true],
+  ])('with the cause %s outlasts the heal of a cut link: %s', async (cause, outlastsHeal) => {
     const rule = { name: 'partition', peers: [], drop: true, swallow: false, delayMs: 0, jitterMs: 0 };
     const faults = { links: { n04: [{ ...rule, kbitPerSecond: null }] }, skewsMs: {} };
     writeFileSync(faultsPath(net.testnet.dir), JSON.stringify(faults));
 
-    await type('status', stick('pruned', ['n04']));
-    expect((await survey()).findings).toMatchObject([{ kind: 'stuck', outlastsHeal: false }]);
+    await type('status', stick(cause, ['n04']));
+    expect((await survey()).findings).toMatchObject([{ kind: 'stuck', outlastsHeal }]);
+  });
+
+  it.each([
+    ['pruned', 'n04', false],
+    ['pruned', 'n02', true],
+    ['stranded', 'n04', true],
+  ])('with the cause %s outlasts the heal of a ban of %s: %s', async (cause, banned, outlastsHeal) => {
+    const times = { fromMs: 0, endedMs: null, untilMs: Date.now() + 600_000 };
+    const ban = { peerId: locate(banned), reason: 'bad data', ...times, pid: process.pid };
+    writeFileSync(automaticBansPath(locate('n01')), JSON.stringify([ban]));
+
+    await type('status', stick(cause, ['n04']));
+    expect((await survey()).findings).toMatchObject([{ kind: 'stuck', outlastsHeal }]);
   });
 });
