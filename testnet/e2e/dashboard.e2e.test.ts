@@ -73,7 +73,7 @@ const SHOWS: Record<PageName, readonly string[]> = {
     '[data-state="up"]',
     'button:text("Split in halves")',
     '.branch .block.final',
-    '.plot path[fill="var(--tone-3)"]',
+    '[aria-label="Block propagation and traffic"] td:text-matches("[0-9] m?s$")',
     'td:text("Broker")',
     'td:text("Oracles and feeds")',
     'td meter',
