@@ -148,6 +148,45 @@ it('keeps the height without guards that the earlier chain had inherited', async
   expect(await readChain('chain')).toEqual({ height: 50, signed: [4, 100], signedUpTo: 1280 });
 });
 
+it('prints the height that the next start enforces, also after a long stall of finality', async () => {
+  await storeChain('chain', 1000, [90, 1000]);
+  const stalled = { sequence: 2n, tipId: id(1), tipHeight: 1000, finalHeight: 100, snapshotHeight: 0 };
+  await inStore('chain', (store) =>
+    store.write([{ type: 'put', key: tipKey(), value: encodeCommit(stalled) }], { sync: false }),
+  );
+
+  const { out } = await resync();
+  expect(await readChain('chain')).toMatchObject({ signedUpTo: 280 });
+  expect(out).toContain('supplied block 280.');
+});
+
+it.each([
+  ['', { height: null, signed: [20] }],
+  ['--undo node/chain.until-21', { height: 21, signed: [20] }],
+])('goes on after a kill between its last two renames: data resync %s', async (more, expected) => {
+  await storeChain('chain', 21, [20]);
+  await resync();
+  renameSync('node/chain', 'node/chain.next');
+
+  const { code, err } = await resync(more);
+  expect(code).toBe(0);
+  expect(err).toContain('was interrupted');
+  expect(await readChain('chain')).toMatchObject(expected);
+});
+
+it('prints no undo for a database that had no chain', async () => {
+  await storeChain('chain', 21, [20]);
+  const first = await resync();
+
+  const { code, out } = await resync();
+  expect(code).toBe(0);
+  expect(out).not.toContain('wattmesh data resync --undo');
+  expect(await readChain('chain')).toMatchObject({ height: null, signed: [20] });
+
+  await runTyped(first.lines.at(-1).replace('wattmesh ', ''));
+  expect(await readChain('chain')).toMatchObject({ height: 21, signed: [20] });
+});
+
 it('names a checkpoint that the next start may use again', async () => {
   const checkpoint = `640:${'ab'.repeat(32)}`;
   writeFiles({ 'node/last-start.json': { startedMs: 1, databases: ['headers'], checkpoint } });

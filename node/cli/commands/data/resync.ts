@@ -3,6 +3,7 @@ import { existsSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import {
   emptyDatabase,
+  finishLastRename,
   type Replacement,
   readStoredHeight,
   readStoredMiners,
@@ -60,9 +61,9 @@ async function requireSeveralMiners(folder: DataFolder): Promise<void> {
   );
 }
 
-function describeSigning({ unguardedHeight }: Replacement, tipHeight: number): string[] {
-  if (unguardedHeight <= tipHeight) return [];
-  return [`This miner signs no block until other nodes have supplied block ${unguardedHeight}.`];
+function describeSigning({ signedUpTo }: Replacement, tipHeight: number): string[] {
+  if (signedUpTo <= tipHeight) return [];
+  return [`This miner signs no block until other nodes have supplied block ${signedUpTo}.`];
 }
 
 function describeCheckpoint(folder: DataFolder): string[] {
@@ -75,6 +76,18 @@ function describeCheckpoint(folder: DataFolder): string[] {
   ];
 }
 
+function describeUndo(folder: DataFolder, { aside, hadChain }: Replacement): string[] {
+  if (!hadChain) {
+    return [
+      `That folder has no chain to go back to. To undo an earlier resync, give --undo the folder that it left in ${dirname(aside)}.`,
+    ];
+  }
+  return [
+    'To undo this, stop the node and run:',
+    `  wattmesh data resync --undo ${shellWord(aside)} --data-dir ${shellWord(folder.root)}`,
+  ];
+}
+
 async function setAside(folder: DataFolder, database: string, args: ResyncArguments): Promise<void> {
   // A light node has no blocks that another node could need.
   if (database === folder.chain && !args.yes) await requireSeveralMiners(folder);
@@ -82,14 +95,13 @@ async function setAside(folder: DataFolder, database: string, args: ResyncArgume
   const replacement = await emptyDatabase(database, LOG);
   const { aside } = replacement;
   printResult(args.json, { aside }, () => [
-    `The stored chain is now in ${aside}. Start the node: it downloads the chain from its peers.`,
+    `The ${replacement.hadChain ? 'stored chain' : 'old database'} is now in ${aside}. Start the node: it downloads the chain from its peers.`,
     database === folder.chain
       ? 'At least one other full node must keep its blocks.'
       : 'Correct the full nodes first, or it may follow the same branch again.',
     ...describeSigning(replacement, 0),
     ...describeCheckpoint(folder),
-    'To undo this, stop the node and run:',
-    `  wattmesh data resync --undo ${shellWord(aside)} --data-dir ${shellWord(folder.root)}`,
+    ...describeUndo(folder, replacement),
   ]);
 }
 
@@ -121,6 +133,11 @@ async function undo(database: string, path: string, args: ResyncArguments): Prom
 
 export function resyncData(args: ResyncArguments): Promise<void> {
   const folder = idleFolderOf(args);
+  for (const dir of [folder.chain, folder.headers]) {
+    if (finishLastRename(dir))
+      printWarning(`the last replacement of ${dir} was interrupted, and is now complete`);
+  }
+
   const database = chooseDatabase(folder);
   return args.undo === undefined ? setAside(folder, database, args) : undo(database, args.undo, args);
 }

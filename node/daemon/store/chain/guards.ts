@@ -104,11 +104,11 @@ export async function inheritUnguardedHeight(
   old: Store,
   commit: CommitRecord | null,
   next: Store,
-): Promise<{ height: number; record: StoreOp }> {
+): Promise<StoreOp> {
   const ofOld = await findUnguardedHeight(old, commit, await readGuards(old, 0));
   const height = Math.max(ofOld, await readInheritedHeight(next));
 
   const value = new DataView(new ArrayBuffer(4));
   value.setUint32(0, height);
-  return { height, record: { type: 'put', key: UNGUARDED_KEY, value: new Uint8Array(value.buffer) } };
+  return { type: 'put', key: UNGUARDED_KEY, value: new Uint8Array(value.buffer) };
 }

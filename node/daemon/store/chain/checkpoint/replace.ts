@@ -15,7 +15,7 @@ import type { StoreLog } from '../../../../platform/storage/level-open.ts';
 import { openLevelStore } from '../../../../platform/storage/level-store.ts';
 import { nullIfDamaged } from '../../../../platform/storage/store-errors.ts';
 import { readExtent } from '../archive/records.ts';
-import { inheritUnguardedHeight, readGuards } from '../guards.ts';
+import { findSignedUpTo, inheritUnguardedHeight, readGuards } from '../guards.ts';
 import { readHeaders } from '../stored-records.ts';
 
 /** The records that do not follow from the chain. A light node's statements stay behind, since they would have a gap. */
@@ -84,39 +84,49 @@ async function readCommit(store: Store): Promise<CommitRecord | null> {
 export interface Replacement {
   /** The new path of the old database. */
   readonly aside: string;
-  /** The node signs no block up to this height, because its guards there are deleted. 0 if it has signed nothing. */
-  readonly unguardedHeight: number;
+  /** Whether the old database had a chain that `restoreDatabase` can bring back. */
+  readonly hadChain: boolean;
+  /** After its next start, the node signs no block up to this height. 0 if it has signed nothing. */
+  readonly signedUpTo: number;
 }
 
 /** Puts the database `source`, which is created if absent, in the place of `dir`, and adds the kept records to it. */
 async function replaceWith(dir: string, source: string, log: StoreLog): Promise<Replacement> {
-  const { tipHeight, unguardedHeight } = await withStore(dir, log, (old) =>
+  const { commit, signedUpTo } = await withStore(dir, log, (old) =>
     withStore(source, log, async (store) => {
       const commit = await readCommit(old);
       const unguarded = await inheritUnguardedHeight(old, commit, store);
-      await store.write([...(await listKeptRecords(old, store)), unguarded.record], { sync: true });
+      await store.write([...(await listKeptRecords(old, store)), unguarded], { sync: true });
 
-      const hasSigned = (await readGuards(store, 0)).length > 0;
-      return { tipHeight: commit?.tipHeight ?? 0, unguardedHeight: hasSigned ? unguarded.height : 0 };
+      const guards = await readGuards(store, 0);
+      const signedUpTo = guards.length > 0 ? await findSignedUpTo(store, await readCommit(store), guards) : 0;
+      return { commit, signedUpTo };
     }),
   );
 
   const next = `${dir}.next`;
   if (source !== next) rename(source, next);
 
-  let aside = `${dir}.until-${tipHeight}`;
+  let aside = `${dir}.until-${commit?.tipHeight ?? 0}`;
   while (existsSync(aside)) aside += '.again';
   rename(dir, aside);
   rename(next, dir);
-  return { aside, unguardedHeight };
+  return { aside, hadChain: commit !== null, signedUpTo };
+}
+
+/** Does the last rename of a replacement, if a crash has left no database in `link`. Returns whether it had to. */
+export function finishLastRename(link: string): boolean {
+  const dir = followLinks(link);
+  const isInterrupted = !existsSync(dir) && existsSync(`${dir}.next`);
+  if (isInterrupted) rename(`${dir}.next`, dir);
+  return isInterrupted;
 }
 
 /** Call before the database in `link` is opened. Does nothing unless a replacement is ready. */
 export async function finishReplacement(link: string, log: StoreLog): Promise<void> {
   const dir = followLinks(link);
   const next = `${dir}.next`;
-  if (!existsSync(next)) return;
-  if (!existsSync(dir)) return rename(next, dir);
+  if (finishLastRename(link) || !existsSync(next)) return;
 
   // The guards are copied now, because the miner may have signed until it stopped.
   const { aside } = await replaceWith(dir, next, log);
