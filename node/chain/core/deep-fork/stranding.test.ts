@@ -3,7 +3,15 @@ import { ancestorAt } from '../../consensus/header-chain.ts';
 import { meterSigner } from '../../market/testing/helpers.ts';
 import { NO_KEY } from '../../protocol/authorities.ts';
 import { MAX_HEADERS } from '../../protocol/wire.ts';
-import { addHeader, addSignal, extend, genesisNode, miners, startAmong } from '../testing/forked-peers.ts';
+import {
+  addHeader,
+  addSignal,
+  archiveHeaders,
+  extend,
+  genesisNode,
+  miners,
+  startAmong,
+} from '../testing/forked-peers.ts';
 
 const ALL = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9];
 const QUORUM = ALL.slice(3);
@@ -104,6 +112,15 @@ describe.each(['full', 'light'])('a %s node', (kind) => {
     const before = countRequests();
     node.run(6);
     expect(countRequests()).toBe(before);
+  });
+
+  it('finds a fork between its oldest header and the last one of an ordinary locator', async () => {
+    const long = extend(own, ALL, 910);
+    const archive = await archiveHeaders(ancestorAt(long, 896), 128);
+    const branch = { tip: extend(ancestorAt(long, 300), ALL, 660), authors: ALL };
+
+    const node = startAmong(kind, long, [branch], archive);
+    expect(node.run(30).stranding).toMatchObject({ forkHeight: 300, hasHigherFinal: true });
   });
 
   it('follows the branch with eight peers at most, and counts the others', () => {

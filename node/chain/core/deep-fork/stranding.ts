@@ -11,6 +11,7 @@
  */
 
 import { equalBytes } from '../../../platform/util/bytes.ts';
+import type { HeaderNode } from '../../consensus/header-chain.ts';
 import { encode } from '../../protocol/codec.ts';
 import type { SignedHeader } from '../../protocol/types.ts';
 import { HeadersAnswer, HeadersRequest, MAX_HEADERS } from '../../protocol/wire.ts';
@@ -151,6 +152,16 @@ function readHeaders(
   return nodes.length;
 }
 
+/**
+ * A locator that also lists the oldest stored header. Otherwise a peer whose fork lies in the last gap answers from the
+ * genesis, which a node that is pruned or started from a checkpoint cannot follow.
+ */
+function buildFullLocator(chain: Chain, top: HeaderNode): Uint8Array[] {
+  const locator = buildLocator(chain, top);
+  const oldest = ifReadable(() => chain.mainChainAt(chain.firstHeader()));
+  return oldest && oldest.height > 0 ? locator.toSpliced(-1, 0, oldest.id) : locator;
+}
+
 /** Follows a peer's headers from where the last round ended. */
 function* examinePeer(source: Source, watch: Watch): Task<DownloadOutcome> {
   const { chain, peer } = source;
@@ -160,7 +171,7 @@ function* examinePeer(source: Source, watch: Watch): Task<DownloadOutcome> {
   while (chain.final() === watch.final && needsHeaders(chain, watch, suspect)) {
     const limit = suspect.walk === null ? FIRST_HEADERS : MAX_HEADERS;
     const reached = suspect.walk?.top;
-    const locator = buildLocator(chain, reached ?? watch.final);
+    const locator = buildFullLocator(chain, reached ?? watch.final);
     const request = encode(HeadersRequest, { locator, limit });
     const headers = yield* requestFromPeer(source, 'headers', request, HeadersAnswer);
 

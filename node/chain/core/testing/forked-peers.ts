@@ -1,4 +1,12 @@
 /** Test helpers: branches of headers without work or signatures, and a node among peers that serve them. */
+import { Archive } from '../../../daemon/store/chain/archive/archive.ts';
+import {
+  entryOf,
+  putHeader,
+  putSegment,
+  SEGMENT_LENGTH,
+} from '../../../daemon/store/chain/archive/records.ts';
+import { createMemoryStore } from '../../../platform/storage/testing/memory-store.ts';
 import { createRng } from '../../../platform/util/rng.ts';
 import { NO_CONFLICTS } from '../../consensus/conflicts.ts';
 import { finalityOf } from '../../consensus/finality.ts';
@@ -14,6 +22,7 @@ import { encodeSignal, type MinerSignal } from '../../protocol/miner-signal.ts';
 import { type HeaderBody, Miners } from '../../protocol/types.ts';
 import { HeadersAnswer, HeadersRequest, MAX_HEADERS, Status } from '../../protocol/wire.ts';
 import type { CoreEvent, Effect } from '../events.ts';
+import type { HeaderArchive } from '../header-archive.ts';
 import { createLightCore } from '../light/node.ts';
 import { type Core, createCore } from '../node.ts';
 import { rethrowBugs } from '../rethrow-bugs.ts';
@@ -65,10 +74,25 @@ function listHeaders(tip: HeaderNode, after: number, limit = tip.height) {
   return Array.from({ length }, (_, i) => ancestorAt(tip, after + 1 + i)!.signed);
 }
 
-function createNode(kind: 'full' | 'light', tip: HeaderNode): Core {
+/** The headers above `floor` and up to `top`, as a start from a checkpoint stores them. Both heights end a segment. */
+export async function archiveHeaders(top: HeaderNode, floor: number): Promise<HeaderArchive> {
+  const store = createMemoryStore();
+  for (let end = top.height; end > floor; end -= SEGMENT_LENGTH) {
+    const nodes = Array.from({ length: SEGMENT_LENGTH }, (_, i) => ancestorAt(top, end - i)!).reverse();
+    const entries = nodes.map((node) => entryOf(finality, node));
+    const ops = [...nodes.map(({ signed }) => putHeader(signed)), ...putSegment(end, entries)];
+    await store.write(ops, { sync: false });
+  }
+
+  const origin = { genesis: rules.genesis, genesisHeader: genesisNode.signed };
+  return new Archive(store, origin, { floor, top: top.height, baseHeight: top.height, changes: [] });
+}
+
+function createNode(kind: 'full' | 'light', tip: HeaderNode, archive?: HeaderArchive): Core {
   const state = made.genesisState;
   const genesis = { signedHeader: genesisNode.signed, transactions: [] };
-  const stored = { genesis, headers: listHeaders(tip, 0), finalHeight: finality.finalHeight(tip) };
+  const headers = listHeaders(tip, archive?.top().height ?? 0);
+  const stored = { genesis, headers, finalHeight: finality.finalHeight(tip), ...(archive && { archive }) };
   const rng = createRng(1n);
 
   if (kind === 'light') {
@@ -111,8 +135,13 @@ function answer({ tip, floor = 0, repeats }: Branch, { protocol, bytes }: Reques
 }
 
 /** A node whose stored chain ends at `tip`, with one peer for each entry of `branches`. */
-export function startAmong(kind: 'full' | 'light', tip: HeaderNode, branches: readonly Branch[]) {
-  const core = createNode(kind, tip);
+export function startAmong(
+  kind: 'full' | 'light',
+  tip: HeaderNode,
+  branches: readonly Branch[],
+  archive?: HeaderArchive,
+) {
+  const core = createNode(kind, tip, archive);
   const peers = new Map<string, Branch>();
   const effects: Effect[] = [];
   const now = { wallMs: Number.MAX_SAFE_INTEGER, monoMs: 0 };
