@@ -91,6 +91,11 @@ export function explainDrop({ status, refusal, orphaned }: OutboxEntry): Violati
   return violation('TX_EXPIRED', `${describeExpiry(orphaned)}${cause}`);
 }
 
+/** Whether its block was replaced, and this node lacks the blocks that show if another included it. */
+export function mayBeDropped({ status, orphaned }: OutboxEntry): boolean {
+  return status === 'unknown' && orphaned !== undefined;
+}
+
 /** The outbox as queries see it. */
 export interface OutboxView {
   get(idHex: string): Readonly<OutboxEntry> | undefined;

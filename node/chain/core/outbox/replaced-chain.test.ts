@@ -1,6 +1,9 @@
 /** Each test settles writes on one chain, and starts the node again with an empty chain, as `data resync` does. */
 import { expect, it } from 'vitest';
+import { checkWrites } from '../../../daemon/warnings/dropped-writes.ts';
+import { DAY_MS } from '../../../platform/util/time.ts';
 import { mineBlock } from '../../consensus/testing/helpers.ts';
+import { transactionIdHex } from '../../protocol/codec.ts';
 import { explainDrop } from './entry.ts';
 import { cancellation, GATE_MS, lift, mineBranch, order, rules, startNode } from './testing/node.ts';
 
@@ -68,6 +71,33 @@ it('reports the final writes that the new chain lacks as dropped', async () => {
   };
   expect(entries).toMatchObject([dropped, dropped]);
   expect(explainDrop(entries[0]).message).toContain('its block was orphaned (height 3');
+});
+
+it.each([
+  ['order', order(1), 'market orders'],
+  ['decree', lift(1), `chain tx ${transactionIdHex(lift(1))}`],
+])('warns of a final %s whose window a snapshot has skipped', async (_, write, command) => {
+  const records = await settle([write], mineWith(write));
+  const wallMs = GATE_MS + 3 * DAY_MS;
+  const node = await startNode({ records, wallMs });
+  const { chain } = node.core;
+
+  const skipped = extend(mineBranch(1, { author: 1 }), 20, { timestampMs: GATE_MS + DAY_MS });
+  const base = skipped.at(-1);
+  for (const { block } of skipped) chain.addHeader(block.signedHeader, wallMs);
+  chain.adopt(chain.node(base.node.idHex), base.execution);
+  await follow(node, extend([base], 14).slice(1));
+  expect(listFates(node)).toEqual([['unknown', true]]);
+
+  const warn = (nowMs) => checkWrites({ core: node.core, store: {}, nowMs: () => nowMs });
+  expect(warn(wallMs + 60_000)).toMatchObject([
+    {
+      code: 'WRITE_DROPPED',
+      message: expect.stringMatching(/may not be on the chain: .* its block was orphaned \(height 3/),
+      remedy: expect.stringContaining(`"wattmesh ${command}" on a full node`),
+    },
+  ]);
+  expect(warn(wallMs + 8 * DAY_MS)).toEqual([]);
 });
 
 it('finds a final write in a lower block of the new chain', async () => {
