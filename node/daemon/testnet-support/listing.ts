@@ -1,13 +1,12 @@
 /** What a testnet's files and processes tell of its nodes, without asking them. */
 
-import { readFileSync } from 'node:fs';
 import * as z from 'zod';
 import { accountName } from '../../chain/protocol/accounts.ts';
 import { nodeFolder, readManifestAs } from '../../inputs/community/folder.ts';
 import { keySeedsOf } from '../../inputs/community/genesis.ts';
 import type { TestnetDescription } from '../../inputs/community/testnet-file.ts';
 import { ROLES } from '../../inputs/config/node-config.ts';
-import { readRunningFile } from '../../inputs/config/running-file.ts';
+import { readLinuxState, readRunningFile } from '../../inputs/config/running-file.ts';
 import { identityFromSeed } from '../../platform/p2p/identity.ts';
 import type { LabNode } from '../rpc/schema/lab.ts';
 import { isOwnerBan } from './ban-links.ts';
@@ -35,17 +34,9 @@ export function readProcessState(pid: number, ...folders: string[]): 'running' |
     return 'gone';
   }
 
-  try {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    const [state, ...fields] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    const threads = Number(fields[16]);
-
-    // The main thread becomes a zombie first; the ports are released when the last one exits.
-    if (state === 'Z' && threads <= 1) return 'gone';
-    return state === 'T' ? 'paused' : 'running';
-  } catch {
-    return folders.some((folder) => isMarkedPaused(folder, pid)) ? 'paused' : 'running';
-  }
+  return (
+    readLinuxState(pid) ?? (folders.some((folder) => isMarkedPaused(folder, pid)) ? 'paused' : 'running')
+  );
 }
 
 /** What the manifest says of a node. */

@@ -35,8 +35,26 @@ export function readRunningFile(root: string): RunningFile | null {
   }
 }
 
+/** A process's state according to /proc, where a zombie is gone; null if /proc does not show it. */
+export function readLinuxState(pid: number): 'running' | 'paused' | 'gone' | null {
+  try {
+    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
+    const [state, ...fields] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+    const threads = Number(fields[16]);
+
+    // The main thread becomes a zombie first; the ports are released when the last one exits.
+    if (state === 'Z' && threads <= 1) return 'gone';
+    return state === 'T' ? 'paused' : 'running';
+  } catch {
+    return null;
+  }
+}
+
 /** Whether a process of this computer has the recorded id. */
 export function isProcessAlive({ pid }: RunningFile): boolean {
+  // In a container, a killed node may stay a zombie for long, and a zombie still takes signals.
+  if (readLinuxState(pid) === 'gone') return false;
+
   try {
     return process.kill(pid, 0);
   } catch (error) {

@@ -1,6 +1,8 @@
-import { mkdirSync, readdirSync, renameSync } from 'node:fs';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, readdirSync, readFileSync, renameSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import { createGenesisBlock } from '../../../chain/consensus/genesis.ts';
 import { createTestChain } from '../../../chain/consensus/testing/helpers.ts';
 import { addSignal, genesisNode } from '../../../chain/core/testing/forked-peers.ts';
@@ -12,7 +14,8 @@ import { encodeAuthored } from '../../../platform/storage/authored.ts';
 import { decodeCommit, encodeCommit } from '../../../platform/storage/commit.ts';
 import { authoredKey, tipKey } from '../../../platform/storage/layout.ts';
 import { openLevelStore } from '../../../platform/storage/level-store.ts';
-import { enterSandbox, NODE_SETTINGS, runTyped, writeFiles } from '../../testing/sandbox.ts';
+import { markRunning } from '../../testing/fake-node.ts';
+import { enterSandbox, NODE_SETTINGS, readJson, runTyped, writeFiles } from '../../testing/sandbox.ts';
 
 const log = { info() {}, warn() {} };
 const id = (byte) => new Uint8Array(32).fill(byte);
@@ -203,4 +206,21 @@ it.each(['node/chain', 'node/outbox', 'empty', 'absent'])('does not go back to %
   expect((await resync(`--undo ${path}`)).code).toBe(2);
   expect([listDatabases(), readdirSync('empty')]).toEqual([['chain', 'outbox'], []]);
   expect(await readChain('chain')).toMatchObject({ height: 21 });
+});
+
+it.runIf(process.platform === 'linux')('refuses a running node, but not a zombie (Linux only)', async () => {
+  // The shell becomes a parent that never reaps its child.
+  const parent = spawn('sh', ['-c', 'sleep 600 & echo $!; exec sleep 600']);
+  onTestFinished(() => parent.kill());
+  const pid = Number(await once(parent.stdout, 'data'));
+  await expect.poll(() => readFileSync(`/proc/${parent.pid}/comm`, 'utf8')).toBe('sleep\n');
+
+  await storeChain('chain', 21);
+  markRunning('node');
+  writeFiles({ 'node/running.json': { ...readJson('node/running.json'), pid } });
+  const refused = await resync();
+
+  process.kill(pid, 'SIGKILL');
+  await expect.poll(() => readFileSync(`/proc/${pid}/stat`, 'utf8')).toContain(') Z ');
+  expect([refused.err, (await resync()).code]).toEqual([expect.stringContaining('NODE_RUNNING'), 0]);
 });

@@ -13,7 +13,7 @@ import { defaultDataDir } from '../../paths.ts';
 function runs(what: string, remedy: string): WattmeshError {
   return new WattmeshError({
     code: 'NODE_RUNNING',
-    message: `${what} is running: cannot copy a data directory that is in use`,
+    message: `${what} is running, so its data directory is in use`,
     remedy,
   });
 }
