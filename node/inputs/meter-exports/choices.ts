@@ -38,6 +38,12 @@ export const fileChoiceSchema = z
       .describe(
         'How the file was read when you confirmed it; if it is now read otherwise, you are asked again',
       ),
+    allParts: z
+      .boolean()
+      .optional()
+      .describe(
+        'With "layout": also counts the other tariffs or phases of the columns that this entry names',
+      ),
     ...profileSourceSchema.omit({ file: true }).shape,
   })
   .refine(({ files, layout }) => (files ?? layout) !== undefined, {
@@ -79,7 +85,9 @@ export function selectChoices(
 
 /** The options for one file: those of the source, then of each of its choices, the later first. */
 export function mergeOptions(source: ProfileSource, choices: readonly FileChoice[]): ProfileSource {
-  const matching = choices.map(({ files: _files, layout: _layout, readAs: _readAs, ...options }) => options);
+  const matching = choices.map(
+    ({ files: _files, layout: _layout, readAs: _readAs, allParts: _allParts, ...options }) => options,
+  );
   const entries = [...matching, source].flatMap(Object.entries).filter(([, value]) => value !== undefined);
   return Object.fromEntries(entries) as ProfileSource;
 }

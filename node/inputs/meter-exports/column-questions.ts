@@ -26,7 +26,7 @@ function offerDivisions(
 ): string {
   const format = (files: string, division: keyof Divisions) => {
     const keys = Object.entries(options).map(([flow, own]) => [`${flow}Column`, listNames(own[division])]);
-    return JSON.stringify({ files, layout, ...Object.fromEntries(keys) });
+    return JSON.stringify({ files, layout, ...Object.fromEntries(keys), allParts: true });
   };
   const list = 'to "fileChoices" in the community file';
   const file = nameWithFolder(path);

@@ -32,6 +32,18 @@ function addParts(file: ProfileFile, chosen: string | string[]): string | string
   return [...new Set([...columns, ...siblings].map(({ name }) => name))];
 }
 
+/** Completes the columns that an entry with `allParts` has chosen for a file. */
+export function completeParts(opened: OpenFile): OpenFile {
+  const { file, confirmed } = opened;
+  const options = { ...opened.options };
+  for (const key of COLUMN_KEYS) {
+    const chosen = options[key];
+    if (chosen && confirmed.some((entry) => entry.allParts && entry[key] === chosen))
+      options[key] = addParts(file, chosen);
+  }
+  return { ...opened, options };
+}
+
 /** Checks that the meter has one transformer factor. Throws TableError if the file's options give it another. */
 function checkOneFactor({ file, options }: OpenFile, { meter, registerFactor }: MeterChoice): void {
   const columns = file.columns.filter((own) => [own.meter, own.owner, undefined].includes(options.meter));

@@ -157,6 +157,33 @@ describe("a heat pump's column", () => {
   });
 });
 
+function listThrownEntries(read) {
+  try {
+    read();
+  } catch (error) {
+    return listEntries(error.remedy);
+  }
+  return [];
+}
+
+it('counts a tariff that was empty when the tariffs were chosen', () => {
+  const write = (night, hours) =>
+    writeTable(
+      {
+        'Import T1 (kWh)': (hour) => (hour % 24 >= 6 || night === undefined ? use(hour) : 0),
+        'Import T2 (kWh)': (hour) => night?.(hour),
+        'Import L1 (kWh)': use,
+        'Import L2 (kWh)': (hour) => 100 + (hour % 3),
+      },
+      hours,
+    );
+  const { add, set, read } = startLane({ 'flat-2026-06': write(undefined, LATE_JUNE) });
+  set({ fileChoices: listThrownEntries(() => read('2026-06')).slice(0, 1) });
+  add({ 'flat-2026-07': write((hour) => (hour % 24 < 6 ? use(hour) : 0), EARLY_JULY) });
+
+  expect(read('2026-07')).toMatchObject({ stop: '', energy: [[sumJuly(use), 0]] });
+});
+
 it('prints one entry for the tariffs of both directions, if they differ from the phases', () => {
   const net = (hour) => use(hour) - sun(hour);
   const [drawn, fed] = [1, -1].map((sign) => (hour) => Math.max(0, sign * net(hour)));
@@ -172,13 +199,7 @@ it('prints one entry for the tariffs of both directions, if they differ from the
   };
   const { set, read } = startLane({ 'flat-2026-07': writeTable(columns, EARLY_JULY) });
 
-  let remedy = '';
-  try {
-    read('2026-07');
-  } catch (error) {
-    ({ remedy } = error);
-  }
-  const [tariffs] = listEntries(remedy);
+  const [tariffs] = listThrownEntries(() => read('2026-07'));
   expect(tariffs).toMatchObject({ files: 'd/flat-*.csv', layout: expect.stringContaining('Import T1') });
 
   set({ fileChoices: [tariffs] });

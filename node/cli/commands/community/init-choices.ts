@@ -9,7 +9,7 @@ import { printNote } from '../../output.ts';
 import { profileFlag } from '../../profile-options.ts';
 
 const KEYS = Object.keys(fileChoiceSchema.shape).filter(
-  (key) => !['files', 'layout', 'readAs'].includes(key),
+  (key) => !['files', 'layout', 'readAs', 'allParts'].includes(key),
 );
 
 /** Parses `FILES:option=value`. A column option that is repeated for the same files becomes a list. Throws USAGE. */
