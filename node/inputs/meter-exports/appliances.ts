@@ -35,6 +35,10 @@ function oftenExceeds(part: Series, whole: Series): boolean {
   return compared.length >= MIN_INTERVALS && exceeds(partWh, wholeWh);
 }
 
+/** Names the appliances' columns that are taken for parts of the counted ones. */
+export const listAppliances = ({ columns }: FilePart): string[] =>
+  (columns[0]!.appliances ?? []).flat().map(({ name }) => name);
+
 /** Names the appliances' columns that often exceed the counted ones. Generation in the same file would explain that. */
 export function listLargerParts({ file, columns }: FilePart): string[] {
   const { appliances = [], meter } = columns[0]!;

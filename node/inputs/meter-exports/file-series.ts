@@ -2,7 +2,7 @@
 import { sumBy } from '../../platform/util/sums.ts';
 import { HOUR_MS } from '../../platform/util/time.ts';
 import { listOf } from '../tables/table.ts';
-import { listLargerParts } from './appliances.ts';
+import { listAppliances, listLargerParts } from './appliances.ts';
 import type { Converted } from './convert.ts';
 import type { Column, FilePart } from './file.ts';
 import { findFirstReadingWh } from './idle-registers.ts';
@@ -85,7 +85,7 @@ export function sumFile(
     assumed,
     readingWh: findFirstReadingWh(column),
     ...(part.options.checkTotals !== false && readChecks(part, summands, series)),
-    ...(isBilled && { largerParts: listLargerParts(chosen) }),
+    ...(isBilled && { appliances: listAppliances(chosen), largerParts: listLargerParts(chosen) }),
     origin,
   };
 }

@@ -99,7 +99,8 @@ export interface FileSeries {
   /** The power beside a series that was computed from a register. */
   readonly power?: { readonly series: Series; readonly columns: string | readonly string[] } | undefined;
   readonly zeroOutages?: readonly ZeroOutage[];
-  /** For billing: the uncounted columns of appliances that often exceed the series. */
+  /** For billing: the uncounted columns of appliances, and those of them that often exceed the series. */
+  readonly appliances?: readonly string[];
   readonly largerParts?: readonly string[];
 }
 

@@ -1,5 +1,6 @@
 /** Signs that a meter's files do not hold its energy. Only the files and readings of the billed time are judged. */
 import { describeRivals } from '../../inputs/meter-exports/column-questions.ts';
+import { namesAppliance } from '../../inputs/meter-exports/headings.ts';
 import { findPowerMismatch } from '../../inputs/meter-exports/power-check.ts';
 import type { FilledSeries } from '../../inputs/meter-exports/register-gaps.ts';
 import {
@@ -118,13 +119,13 @@ function describeRemainder({ name, channel, byFile, span, saved }: BilledFlow): 
   };
 }
 
-/** An appliance that often exceeds the consumption has a meter of its own, unless the member's generation covers it. */
-function describeLargerParts({ name, byFile, span, saved }: BilledFlow): Fault | undefined {
-  const file = selectFiles(byFile, span).find(({ largerParts }) => largerParts?.length);
-  if (file === undefined) return undefined;
-
-  const { path, layout, channel, columns } = file.origin!;
-  const parts = file.largerParts!;
+function askForAppliances(
+  { name, saved }: BilledFlow,
+  file: FileSeries,
+  parts: readonly string[],
+  reason: string,
+): Fault {
+  const { layout, channel, columns } = file.origin!;
   const all = [columns, parts].flat();
   const format = (names: typeof columns, checkTotals?: false) =>
     formatEntry(saved, file, { layout, [`${channel}Column`]: names, checkTotals });
@@ -132,9 +133,31 @@ function describeLargerParts({ name, byFile, span, saved }: BilledFlow): Fault |
   // A register beside the consumption does not count the appliance, and would contradict their sum.
   const added = format(all, file.register?.kind === 'beside' ? false : undefined);
   return {
-    problem: `${describeRivals(name, all)}. In ${path}, the consumption is often less than ${listOf(parts)}, so it cannot include that`,
+    problem: `${describeRivals(name, all)}. ${reason}`,
     remedy: `if both are drawn from the grid, append ${added} to "meterChoices"; if only the consumption is, append ${format(columns)}`,
   };
+}
+
+/** An appliance that often exceeds the consumption has a meter of its own, unless the member's generation covers it. */
+function describeLargerParts(flow: BilledFlow): Fault | undefined {
+  const file = selectFiles(flow.byFile, flow.span).find(({ largerParts }) => largerParts?.length);
+  if (file === undefined) return undefined;
+
+  const parts = file.largerParts!;
+  const reason = `In ${file.origin!.path}, the consumption is often less than ${listOf(parts)}, so it cannot include that`;
+  return askForAppliances(flow, file, parts, reason);
+}
+
+/** An entry that counts an appliance ends with its layout, which changes when a home gets solar panels. */
+function describeDroppedAppliance(flow: BilledFlow): Fault | undefined {
+  const file = selectFiles(flow.byFile, flow.span).find(({ appliances }) => appliances?.length);
+  const answer = flow.saved.choices.findLast((choice) => choice.importColumn ?? choice.loadColumn);
+  const counted = [answer?.importColumn ?? answer?.loadColumn ?? []].flat();
+  const added = counted.filter(namesAppliance);
+  if (file === undefined || added.length === 0 || added.length === counted.length) return undefined;
+
+  const reason = `An entry adds ${listOf(added)}, but ${file.origin!.path} has other headings`;
+  return askForAppliances(flow, file, file.appliances!, reason);
 }
 
 const formatFault = ({ problem, remedy }: Fault, { saved }: Pick<BilledFlow, 'saved'>): string =>
@@ -162,6 +185,7 @@ export function describeFileFault(
     describeSolarDraw(flow, timeZone) ??
     describeMeterlessExport(flow) ??
     (isPaired ? undefined : describeContradiction(flow)) ??
+    describeDroppedAppliance(flow) ??
     (feedsIn ? undefined : describeLargerParts(flow));
   return fault && formatFault(fault, flow);
 }

@@ -122,6 +122,20 @@ describe("a heat pump's column", () => {
     expect(read('2026-07')).toMatchObject({ stop: '', energy: [[sumJuly(use), 0]] });
   });
 
+  it('is asked about again if it was added, and new feed-in changes the layout', () => {
+    const columns = { 'Bezug (kWh)': use, 'Bezug Wärmepumpe (kWh)': pump };
+    const { add, set, read } = startLane({ 'flat-2026-06': writeTable(columns, LATE_JUNE) });
+    const [june] = listEntries(read('2026-06').stop);
+    set({ meterChoices: [june] });
+    add({ 'flat-2026-07': writeTable({ ...columns, 'Einspeisung (kWh)': sun }, EARLY_JULY) });
+
+    const [added, alone] = listEntries(read('2026-07').stop);
+    set({ meterChoices: [june, added] });
+    expect(read('2026-07')).toMatchObject({ stop: '', energy: [[sumJuly(both), sumJuly(sun)]] });
+    set({ meterChoices: [june, alone] });
+    expect(read('2026-07')).toMatchObject({ stop: '', energy: [[sumJuly(use), sumJuly(sun)]] });
+  });
+
   it("is added although the consumption's register does not count it", () => {
     const register = (hour) => 5_000_000 + sumWh(use, [EARLY_JULY[0], hour]);
     const columns = {
