@@ -13,7 +13,6 @@ import {
   type Origin,
   overlaps,
   periodOf,
-  type Series,
 } from './series.ts';
 import { factorSchema, type ProfileSource, profileSourceSchema } from './source.ts';
 
@@ -117,12 +116,20 @@ export const isOneWay = (direction: MeterDirection | undefined): direction is 'i
 
 type Channels = Partial<Record<Channel, { readonly byFile: readonly FileSeries[] }>>;
 
-/** Whether two downloads may be a meter's two directions: they are of the same time, or mostly differ where they overlap. */
-export function areTwins(one: Series, other: Series): boolean {
-  if (!overlaps(periodOf(one), periodOf(other))) return false;
-  if (coverEachOther(periodOf(one), periodOf(other))) return true;
+type Twin = Pick<FileSeries, 'series' | 'origin'>;
 
-  const { conflicts, overlaps: common } = mergeSeries([one, other]);
+/**
+ * Whether two downloads may be a meter's two directions: their titles say so, they are of the same time, or they mostly
+ * differ where they overlap.
+ */
+export function areTwins(one: Twin, other: Twin): boolean {
+  const origins = [one.origin!, other.origin!];
+  if (origins.some((own) => own.hasDrawTitle) && origins.some((own) => own.feedInTitle)) return true;
+
+  if (!overlaps(periodOf(one.series), periodOf(other.series))) return false;
+  if (coverEachOther(periodOf(one.series), periodOf(other.series))) return true;
+
+  const { conflicts, overlaps: common } = mergeSeries([one.series, other.series]);
   return 2 * conflicts > common;
 }
 
@@ -136,6 +143,7 @@ export function listFileFlows(meters: readonly { readonly channels: Channels }[]
       (channels[channel]?.byFile ?? []).map(({ series, origin }) => ({
         ...periodOf(series),
         series,
+        origin: origin!,
         path: origin!.path,
         layout: origin!.layout,
         isDraw: isDrawn(channel),
@@ -146,9 +154,7 @@ export function listFileFlows(meters: readonly { readonly channels: Channels }[]
 
   const untitled = flows.filter(({ isDraw, isTitled }) => isDraw && !isTitled);
   return flows.map((flow) =>
-    flow.isTitled && untitled.some((other) => areTwins(flow.series, other.series))
-      ? { ...flow, isDraw: false }
-      : flow,
+    flow.isTitled && untitled.some((other) => areTwins(flow, other)) ? { ...flow, isDraw: false } : flow,
   );
 }
 
@@ -168,7 +174,7 @@ export function bindToFiles(
 
     // A meter that gains a second direction keeps its one direction in the files from before.
     const isBeside = (other: typeof flow) =>
-      flow.isTitled || other.isTitled ? areTwins(flow.series, other.series) : coverEachOther(flow, other);
+      flow.isTitled || other.isTitled ? areTwins(flow, other) : coverEachOther(flow, other);
     const partners = flows.filter((other) => other.isDraw !== flow.isDraw && isBeside(other));
     const oneWay = selectDirections(choices, flow).filter(({ direction }) => isOneWay(direction));
     const given = partners.length > 0 ? latest : (findConfirmedDirection(oneWay, flow) ?? latest);

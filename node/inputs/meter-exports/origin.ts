@@ -47,6 +47,7 @@ export function describeOrigin(part: FilePart, summands: readonly { cumulative: 
     meterlessEntry: findMeterlessEntry(part),
     isSolar: file.layout.hasTrueDirections ? false : isSolarConsumption || undefined,
     feedInTitle: isDrawn(part.flow) && !isConfirmed ? findContraryTitle(part) : undefined,
+    hasDrawTitle: isDrawn(part.flow) && part.opposite.length === 0 && file.hasDrawTitle === true,
     isRemainder: !isChosenFeed && columns.every((column) => isRemainder(file, column)),
     rows: joinPeriods(columns.flatMap((column, i) => listRows(column, summands[i]!.cumulative))),
     isDirectionGuessed: !isConfirmed && columns.some((column) => hasGuessedDirection(file, column)),

@@ -16,7 +16,7 @@ import { ChoiceError, describeRemedy } from './choices.ts';
 import { describeColumn, type UnitCell } from './describe.ts';
 import { fillEmptyZeros } from './empty-zeros.ts';
 import type { Column, ProfileFile, Stamp } from './file.ts';
-import { findFeedInTitle, namesLowTariff, namesRegister } from './headings.ts';
+import { judgeTitles, namesLowTariff, namesRegister } from './headings.ts';
 import { carryDays, joinBlocks } from './layouts/blocks.ts';
 import { detectLayout, type Layout, xmlGrid } from './layouts/layouts.ts';
 import { msconsGrid } from './layouts/mscons.ts';
@@ -301,7 +301,7 @@ function buildProfile(content: Content, options: ParseRequest, usual: UsualZone)
       stamp: times.marksEnd ? 'end' : namesStart(heading) && times.end < 0 ? 'start' : undefined,
       timeZone: findStatedZone(table, times),
     },
-    feedInTitle: layout.hasTrueDirections ? undefined : findFeedInTitle(table.titles),
+    ...(!layout.hasTrueDirections && judgeTitles(table.titles)),
     holders: layout.holders?.(content.raw),
     headings: table.names,
     columns,

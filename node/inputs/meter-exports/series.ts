@@ -76,6 +76,8 @@ export interface Origin {
   readonly isSolar: boolean | undefined;
   /** A title that states feed-in, although the series is read as a draw and no entry of its meter says so. */
   readonly feedInTitle: string | undefined;
+  /** Whether the series is read as a draw, and a title says so too. */
+  readonly hasDrawTitle: boolean;
   /** Whether the series is only what is left after sharing. */
   readonly isRemainder: boolean;
   /** The times for which the file has rows, even empty ones. */

@@ -126,18 +126,17 @@ export function describeMeterlessExport(flow: DirectedFlow): Fault | undefined {
 
 interface TitleConflict {
   readonly file: FileSeries;
-  /** The meter's download of the same time that has no such title, and so holds its import. */
+  /** The meter's download that holds its import: one of the same time without such a title, or one titled so. */
   readonly twin: FileSeries | undefined;
 }
 
+const isTitled = ({ origin }: FileSeries): boolean => origin!.feedInTitle !== undefined;
+
 /** Finds a file that is read as a draw, although its title states feed-in. The meter's own export explains such a title. */
 function findTitleConflict(flow: DirectedFlow): TitleConflict | undefined {
-  const files = selectFiles(flow.byFile, flow.span);
-  const isBeside = (file: FileSeries, other: FileSeries) => areTwins(file.series, other.series);
-
-  const titled = files.filter(({ origin }) => origin!.feedInTitle !== undefined);
-  const file = titled.find((own) => !listOppositeFiles(flow).some((other) => isBeside(own, other)));
-  return file && { file, twin: files.find((other) => !titled.includes(other) && isBeside(file, other)) };
+  const titled = selectFiles(flow.byFile, flow.span).filter(isTitled);
+  const file = titled.find((own) => !listOppositeFiles(flow).some((other) => areTwins(own, other)));
+  return file && { file, twin: flow.byFile.findLast((other) => !isTitled(other) && areTwins(file, other)) };
 }
 
 /** Some portals head a feed-in meter's values as consumption, and a battery hides that they follow the sun. */
@@ -147,14 +146,22 @@ export function describeTitleConflict(flow: DirectedFlow): Fault | undefined {
 
   const { path, columns, feedInTitle } = file.origin!;
   const problem = `${path} has the title "${feedInTitle}", but ${listOf([columns].flat())} is headed as consumption`;
-  if (twin === undefined) return { problem, remedy: offerOneDirection(flow, file) };
+  if (twin === undefined) {
+    // One direction would also turn the meter's other downloads, and hide that its import is missing.
+    const pairing = "the meter has both directions, add the download of this month's import";
+    const offer = offerOneDirection(flow, file);
+    const remedy = flow.byFile.every(isTitled)
+      ? `${offer}. If ${pairing} instead`
+      : `if ${pairing}. If it has only one, also in its other downloads: ${offer}`;
+    return { problem, remedy };
+  }
   if (flow.saved.isNamed)
     return { problem, remedy: 'if it is fed in, name that file under the member\'s "export"' };
 
   const entry = formatEntry(flow.saved, undefined, { layout: nameLayouts([file, twin]), direction: 'both' });
   return {
     problem,
-    remedy: `if it is fed in and ${twin.origin!.path} is drawn, append ${entry} to "meterChoices". Otherwise keep only the valid download`,
+    remedy: `if it is fed in and ${twin.origin!.path} is drawn, append ${entry} to "meterChoices". Otherwise keep only the valid download, or correct that title`,
   };
 }
 

@@ -95,6 +95,38 @@ describe('a title that states feed-in above a heading of consumption', () => {
     expect(read('2026-07')).toMatchObject({ stop: '', energy: [[0, sumJuly(fed)]] });
   });
 
+  it('names the import that is missing beside it, if an earlier title states consumption', () => {
+    const { add, set, read } = startLane({
+      'flat-2026-06': writeTitled('Energierichtung,Verbrauch', use, LATE_JUNE),
+      'flat-2026-07 (1)': writeTitled('Energierichtung,Einspeisung'),
+    });
+
+    set({ meterChoices: listEntries(read('2026-07').stop) });
+    expect(read('2026-07').stop).toMatch(/^"Flat": no import of meter flat from 2026-07-01[^\n]*$/);
+
+    add({ 'flat-2026-07': writeTitled('Energierichtung,Verbrauch', use) });
+    expect(read('2026-07')).toMatchObject({ stop: '', energy: [[sumJuly(use), sumJuly(fed)]] });
+  });
+
+  it('first asks for the import, if an earlier download has no such title', () => {
+    const { read } = startLane({
+      'flat-2026-06': writeTitled('Lastgang', use, LATE_JUNE),
+      'flat-2026-07': writeTitled('Energierichtung,Einspeisung'),
+    });
+    expect(read('2026-07').stop).toContain('consumption; if the meter has both directions, add the download');
+  });
+
+  it('does not let its answer turn a later download whose title states consumption', () => {
+    const { add, set, read } = startLane({
+      'flat-2026-06': writeTitled('Energierichtung,Einspeisung', fed, LATE_JUNE),
+    });
+    set({ meterChoices: listEntries(read('2026-06').stop).slice(0, 1) });
+    expect(read('2026-06')).toMatchObject({ stop: '', energy: [[0, sumWh(fed, LATE_JUNE)]] });
+
+    add({ 'flat-2026-07': writeTitled('Energierichtung,Verbrauch', use) });
+    expect(read('2026-07').stop).toContain('holds the import of meter flat, but');
+  });
+
   it('needs no answer from a member who names the file as its export', () => {
     const members = [{ name: 'Flat', export: { file: 'd/flat.csv' } }];
     const { set, read } = startLane({ flat: writeTitled('Energierichtung,Einspeisung') }, members);
