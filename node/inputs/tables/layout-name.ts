@@ -56,10 +56,10 @@ export const isSameLayout = (one: string, other: string): boolean =>
 
 const YEAR = String.raw`20[1-3]\d`;
 const TIME = String.raw`(?:,? |T)\d\d?:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d:?\d\d(?![\d./-]))?`;
-/** A day or a month. A short year needs all six digits, so that an OBIS code is no date. */
+/** A day, or a month by its name: "2019-01" may be a meter's id. A short year needs all six digits, unlike an OBIS code. */
 const DATE_FORMS = [
-  String.raw`(?:\d\d?[./-]){1,2}${YEAR}`,
-  String.raw`${YEAR}(?:[./-]\d\d?){1,2}`,
+  String.raw`(?:\d\d?[./-]){2}${YEAR}`,
+  String.raw`${YEAR}(?:[./-]\d\d?){2}`,
   String.raw`\d\d[./]\d\d[./]\d\d`,
   String.raw`(?:\d\d?\.? )?(?<month>\p{L}{3,})\.? (?:\d\d?, )?${YEAR}(?![./-]\d)`,
 ];
@@ -80,6 +80,7 @@ export const isSameButForDates = (one: string, other: string): boolean =>
 interface LayoutEntry {
   readonly layout?: string | readonly string[] | undefined;
   readonly unit?: string | undefined;
+  readonly direction?: string | undefined;
 }
 
 export const namesLayout = (
@@ -88,22 +89,24 @@ export const namesLayout = (
   isSame = isSameLayout,
 ): boolean => [named].flat().some((own) => isSame(own, layout));
 
-/** Whether the entries give their layouts different units. Of those for one layout, the last counts. */
-function haveSeveralUnits(entries: readonly LayoutEntry[]): boolean {
-  const units = entries.flatMap(({ layout = [], unit }) =>
-    unit === undefined ? [] : [layout].flat().map((name) => [name, unit] as const),
+/** Whether the entries give their layouts different values of a key. Of those for one layout, the last counts. */
+function disagree(entries: readonly LayoutEntry[], key: 'unit' | 'direction'): boolean {
+  const values = entries.flatMap(({ layout = [], [key]: value }) =>
+    value === undefined ? [] : [layout].flat().map((name) => [name, value] as const),
   );
-  return new Set(new Map(units).values()).size > 1;
+  return new Set(new Map(values).values()).size > 1;
 }
 
 /**
  * The entries that name this layout, or none. Those with other dates apply only if no entry names it exactly, and they
- * agree on the unit.
+ * agree on the unit and the direction.
  */
 export function selectByLayout<T extends LayoutEntry>(entries: readonly T[], layout: string): T[] {
+  const alike = entries.filter((entry) => namesLayout(entry, layout, isSameButForDates));
   const isExact =
-    entries.some((entry) => namesLayout(entry, layout)) ||
-    haveSeveralUnits(entries.filter((entry) => namesLayout(entry, layout, isSameButForDates)));
+    alike.some((entry) => namesLayout(entry, layout)) ||
+    disagree(alike, 'unit') ||
+    disagree(alike, 'direction');
   const isSame = isExact ? isSameLayout : isSameButForDates;
   return entries.filter((entry) => entry.layout === undefined || namesLayout(entry, layout, isSame));
 }

@@ -81,9 +81,13 @@ describe('a heading with a date', () => {
     expect(read('2026-07')).toMatchObject({ stop: '', energy: [[0, JULY_WH]] });
   });
 
-  it('is not one with an OBIS code', () => {
-    const { set, read } = start('Bezug 1.9.1', 'Bezug 1.9.2');
-    set({ fileChoices: [{ layout: 'Start | Bezug 1.9.1', unit: 'kWh' }] });
+  it.each([
+    ['Bezug 1.9.1', 'Bezug 1.9.2'],
+    ['Bezug 2019-01', 'Bezug 2019-02'],
+    ['Bezug 1/2019', 'Bezug 2/2019'],
+  ])("is not one with an OBIS code or a meter's id, such as %j", (june, july) => {
+    const { set, read } = start(june, july);
+    set({ fileChoices: [{ layout: `Start | ${june}`, unit: 'kWh' }] });
     expect(read('2026-07').stop).toContain('In which unit');
   });
 
@@ -101,6 +105,14 @@ describe('a heading with a date', () => {
 
     set({ [list]: [july], fileChoices: list === 'fileChoices' ? [june, july] : [june] });
     expect(read('2026-06').energy).toEqual([[JUNE_WH, 0]]);
+  });
+
+  it('is asked for its direction if the entries of other dates disagree', () => {
+    const { set, read } = start('Wert ab 28.06.2026 (kWh)', 'Wert ab 01.07.2026 (kWh)');
+    const toEntry = (day, direction) => ({ layout: `Start | Wert ab ${day}.2026 (kWh)`, direction });
+
+    set({ fileChoices: [toEntry('28.06', 'import'), toEntry('05.06', 'export')] });
+    expect(read('2026-07').stop).toContain('In which direction');
   });
 
   it.each([
