@@ -1,6 +1,7 @@
 /** What the names of downloads say: their dates, and the members whose names look like months. */
 import { basename, dirname, sep } from 'node:path';
-import { monthOf } from '../tables/calendar-names.ts';
+import { DAY_MS } from '../../platform/util/time.ts';
+import { isMonthName, monthOf } from '../tables/calendar-names.ts';
 import { dropLeadingZeros } from '../tables/shown-numbers.ts';
 import type { Download } from './guessed-directions.ts';
 import { withoutDirection } from './headings.ts';
@@ -24,8 +25,10 @@ const foldId = (id: string): string => dropLeadingZeros(foldName(id).replace(/\s
 export const fileKeyOf = ({ file, member }: Pick<Download, 'file' | 'member'>): string =>
   `file ${member === undefined ? '' : `of ${member}: `}${undated(dirname(file))}/${undated(stemOf(file))}`.toLowerCase();
 
-const listMonths = (text: string): number[] =>
-  (text.normalize().match(WORD) ?? []).map(monthOf).filter(Boolean);
+const listMonthWords = (text: string): string[] =>
+  (text.normalize().match(WORD) ?? []).filter((word) => monthOf(word) > 0);
+
+const listMonths = (text: string): number[] => listMonthWords(text).map(monthOf);
 
 /** The names of a file's folders, and its own. */
 const splitPath = (file: string): string[] => [...file.split(sep).slice(0, -1), stemOf(file)];
@@ -43,6 +46,18 @@ function namesOwnMonth(text: string, { channels }: Download): boolean {
   const { startMs, endMs } = periodOf(Object.values(channels)[0]!.series);
   const month = new Date((startMs + endMs) / 2).getUTCMonth() + 1;
   return listMonths(text).some((named) => named === month || named === (month % 12) + 1);
+}
+
+/** Whether a word may date a download: it is the name of any month of its readings, or of the next. */
+function mayDate(word: string, { channels }: Download): boolean {
+  const { startMs, endMs } = periodOf(Object.values(channels)[0]!.series);
+  const countMonths = (date: Date) => 12 * date.getUTCFullYear() + date.getUTCMonth();
+
+  // In UTC, a local month begins or ends up to half a day beside its own.
+  const first = countMonths(new Date(startMs + DAY_MS / 2));
+  const last = countMonths(new Date(endMs - DAY_MS / 2));
+  const monthsLater = (monthOf(word) + 11 - (first % 12)) % 12;
+  return isMonthName(word) && first + monthsLater <= last + 1;
 }
 
 interface Claim {
@@ -103,22 +118,54 @@ function isDate({ download }: Claim, depth: number, all: readonly Claim[]): bool
   });
 }
 
+/**
+ * Whether a name may date another meter's file, as in "July/Gruber.csv" with July's readings. It does not if the same
+ * names also hold the readings of another time.
+ */
+function isAmbiguous({ download }: Claim, name: string, all: readonly Claim[]): boolean {
+  const namesMeter = (part: string) =>
+    undated(part) !== '' || listMonthWords(part).some((word) => !mayDate(word, download));
+  if (!mayDate(name, download) || !splitPath(download.file).some(namesMeter)) return false;
+
+  return !all.some(
+    (other) =>
+      other.names.some((own) => own.name === name) &&
+      !mayDate(name, other.download) &&
+      fileKeyOf(other.download) === fileKeyOf(download),
+  );
+}
+
 function findMember(claim: Claim, all: readonly Claim[]): string | undefined {
   const { download, names, isTaken } = claim;
   if (isTaken || !download.isAlone) return undefined;
 
   // In "April/Otto.csv", the readings show which of two members' names is the month.
-  const possible = names.filter(({ depth }) => !isDate(claim, depth, all)).map(({ name }) => name);
+  const possible = names
+    .filter(({ name, depth }) => !isDate(claim, depth, all) && !isAmbiguous(claim, name, all))
+    .map(({ name }) => name);
   const distinct = [...new Set(possible)];
   const left = distinct.length > 1 ? distinct.filter((name) => !namesOwnMonth(name, download)) : distinct;
   return left.length === 1 ? left[0] : undefined;
 }
 
+/** Lists the names of files and folders that look like a month's, but cannot be the date of their readings. */
+function listUndatedNames(downloads: readonly Download[]): string[] {
+  const names = downloads.flatMap((download) =>
+    splitPath(download.file).flatMap((part) =>
+      listMonthWords(part).filter((word) => !mayDate(word, download) && isNamed(part, word)),
+    ),
+  );
+  return [...Map.groupBy(names, foldName).values()].map(([first]) => first!);
+}
+
 /**
  * Marks the downloads of members such as Jan, Otto or April, whose names would be dropped as dates. `listed` are the ids
- * and names by which members look for their meters.
+ * and names by which members look for their meters. A new community has none yet.
  */
-export function markMembers(downloads: readonly Download[], listed: readonly string[]): readonly Download[] {
+export function markMembers(
+  downloads: readonly Download[],
+  listed: readonly string[] = listUndatedNames(downloads),
+): readonly Download[] {
   const claims = listClaims(downloads, listed);
   if (claims.length === 0) return downloads;
 

@@ -362,7 +362,7 @@ function dropWorkingCopies(downloads: readonly Download[], notify: Notify): Down
 export function findFolderMeters(
   folder: string,
   reader: ProfileReader,
-  { isExact = false, listed = [], ...options }: FolderOptions = {},
+  { isExact = false, listed, ...options }: FolderOptions = {},
 ) {
   const missing = (problem: string) =>
     new WattmeshError({

@@ -1,7 +1,10 @@
 /** Dates in the names of files and in headings, and members whose names look like dates. */
 import { describe, expect, it } from 'vitest';
+import { findFolderMeters } from '../../../inputs/meter-exports/folder.ts';
+import { ProfileReader } from '../../../inputs/meter-exports/reader.ts';
 import { use } from './testing/flat.ts';
-import { EARLY_JULY, LATE_JUNE, startLane, sumWh, writeTable } from './testing/solar-lane.ts';
+import { EARLY_JULY, LATE_JUNE, startLane, sumWh, sun, writeTable } from './testing/solar-lane.ts';
+import { testLane } from './testing/test-lane.ts';
 
 const HOMES = [use, (hour) => 3 * use(hour + 5)];
 const write = (home, hours) => writeTable({ 'Import (kWh)': HOMES[home] }, hours);
@@ -48,6 +51,50 @@ describe("a member's name", () => {
     expect(stop).toMatch(/^"July": no import .*none found at all\)$/);
   });
 
+  it.each([
+    ['July/Gruber', EARLY_JULY],
+    ['Gruber/July', EARLY_JULY],
+    ['July/Otto', EARLY_JULY],
+    ['July/Gruber_2026-07', [-1500, 816]],
+  ])('does not give a member July the lone file %s', (path, hours) => {
+    const files = { Huber: write(0, EARLY_JULY), [path]: writeTable({ 'Import (kWh)': () => 300 }, hours) };
+    const { stop } = startLane(files, toMembers(['Huber', 'July'])).read('2026-07');
+
+    expect(stop).toMatch(/^"July": no import .*none found at all\)$/);
+  });
+
+  it("takes a folder July for the member's if it also holds April's download", () => {
+    const april = writeTable({ 'Import (kWh)': () => 300 }, [-1400, -1300]);
+    const files = { 'July/Lastgang_2026-04': april, 'July/Lastgang_2026-07': write(0, EARLY_JULY) };
+
+    const { read } = startLane(files, toMembers(['July']));
+    expect(read('2026-07')).toMatchObject({ stop: '', energy: [listEnergy(EARLY_JULY)[0]] });
+  });
+
+  it('is kept in a new community, unless it may be the month of the readings', () => {
+    const lane = testLane();
+    for (const path of ['Jan/Lastgang_2026-06', 'April 2026-06', 'Huber Juni'])
+      lane.write(`d/${path}.csv`, write(0, LATE_JUNE));
+    for (const path of ['Otto/Lastgang_2026-07', 'April 2026-07', 'Huber Juli'])
+      lane.write(`d/${path}.csv`, write(1, EARLY_JULY));
+
+    const folder = lane.at('d');
+    const { meters } = findFolderMeters(folder, new ProfileReader({ folder, timeZone: 'UTC' }));
+    expect(meters.map(({ name }) => name)).toEqual(['April', 'Huber', 'Jan', 'Otto']);
+  });
+
+  it('still asks for the import of that name once the member lists only a feed-in meter', () => {
+    const files = { Anna: write(0, EARLY_JULY), roof: writeTable({ 'Export (kWh)': sun }, EARLY_JULY) };
+    const { set, read } = startLane(files, [{ name: 'Anna', meter: 'roof' }]);
+    expect(read('2026-07').stop).toMatch(/^"Anna": no import /);
+
+    set({ members: [{ name: 'Anna', meter: ['Anna', 'roof'] }] });
+    expect(read('2026-07')).toMatchObject({
+      stop: '',
+      energy: [[sumWh(use, EARLY_JULY), sumWh(sun, EARLY_JULY)]],
+    });
+  });
+
   it("takes a folder July for a month if it holds Otto's file", () => {
     const files = { 'July/Otto': write(0, EARLY_JULY), 'July/neighbour': write(1, EARLY_JULY) };
     const { stop } = startLane(files, toMembers(['Otto', 'July'])).read('2026-07');
@@ -91,6 +138,14 @@ describe('a heading with a date', () => {
     expect(read('2026-07').stop).toContain('In which unit');
   });
 
+  it('is asked for its direction if the entries of other dates disagree', () => {
+    const { set, read } = start('Wert ab 28.06.2026 (kWh)', 'Wert ab 01.07.2026 (kWh)');
+    const toEntry = (day, direction) => ({ layout: `Start | Wert ab ${day}.2026 (kWh)`, direction });
+
+    set({ fileChoices: [toEntry('28.06', 'import'), toEntry('05.06', 'export')] });
+    expect(read('2026-07').stop).toContain('In which direction');
+  });
+
   it.each([
     ['fileChoices', {}],
     ['meterChoices', { meter: 'flat' }],
@@ -105,14 +160,6 @@ describe('a heading with a date', () => {
 
     set({ [list]: [july], fileChoices: list === 'fileChoices' ? [june, july] : [june] });
     expect(read('2026-06').energy).toEqual([[JUNE_WH, 0]]);
-  });
-
-  it('is asked for its direction if the entries of other dates disagree', () => {
-    const { set, read } = start('Wert ab 28.06.2026 (kWh)', 'Wert ab 01.07.2026 (kWh)');
-    const toEntry = (day, direction) => ({ layout: `Start | Wert ab ${day}.2026 (kWh)`, direction });
-
-    set({ fileChoices: [toEntry('28.06', 'import'), toEntry('05.06', 'export')] });
-    expect(read('2026-07').stop).toContain('In which direction');
   });
 
   it.each([

@@ -160,18 +160,11 @@ const COMPANY = column(
 const POINT =
   '(?:(?:zae?hl|mess)punkte?(?:id|nr|nummer|bezeichnung)?|zpn?(?:nr|nummer)?|meter(?:ingpoint)?s?(?:id|no|number)?|pod|ean|prm|pdl)';
 
-/** Headings of a metering point with one of these words for its direction, such as "Zählpunkt Einspeisung". */
-const matchPoint = (direction: string): string => `(?:${POINT}(?:${direction})|(?:${direction})${POINT})\\d?`;
+const FEED_IN =
+  '(?:(?:ue?berschuss)?einspeis(?:e|er|ungs?)|rue?cklieferung|feedin|export|immissione|d?injecti(?:on|e))';
 
 const FEED_IN_METER = {
-  ...column(
-    'feedInMeter',
-    'Feed-in meter',
-    'ids',
-    matchPoint(
-      '(?:ue?berschuss)?einspeis(?:e|er|ungs?)|rue?cklieferung|feedin|export|immissione|d?injecti(?:on|e)',
-    ),
-  ),
+  ...column('feedInMeter', 'Feed-in meter', 'ids', `(?:${POINT}${FEED_IN}|${FEED_IN}${POINT})\\d?`),
   needs: 'meter',
 };
 
@@ -182,16 +175,6 @@ const COMPANIONS: readonly MemberColumn[] = [
   {
     ...FEED_IN_METER,
     aliases: /^(?:(?:zae?hlpunkt|zp)(?:nr|nummer)?erzeug(?:ung|er)|erzeugungszae?hlpunkt)$/,
-    isFallback: true,
-  },
-  {
-    ...column(
-      'meter',
-      'Meters',
-      'ids',
-      matchPoint('(?:bezug|verbrauch)s?|import|consumption|prelievo|soutirage|afname'),
-    ),
-    needs: 'feedInMeter',
     isFallback: true,
   },
   {

@@ -7,8 +7,7 @@ const listMeters = (sheet: string) => readSheet(sheet).file.members.map(({ meter
 it.each([
   'Zählpunkt;Zählpunkt Einspeisung',
   'Zählpunkt;Einspeisezählpunkt',
-  'Zählpunkt Bezug;Zählpunkt Einspeisung',
-  'Zählpunkt Verbrauch;Zählpunkt Erzeugung',
+  'Zählpunkt;Zählpunkt Erzeugung',
   'Meter;Feed-in meter',
   'POD;POD immissione',
 ])('reads a further meter under %s', (headings) => {
@@ -27,6 +26,7 @@ it.each([
   ],
   ['Name;Zählpunkt;Zählpunkt Einspeisung\nAnna;A1;A2\nAnna PV;A2;', ['A1', 'A2']],
   ['Name;Zählpunkt Einspeisung\nAnna;A2', [undefined]],
+  ['Name;Zählpunkt Bezug;Zählpunkt Einspeisung\nAnna;A1;A2', [undefined]],
 ])('keeps the meters of %j', (sheet, meters) => expect(listMeters(sheet)).toEqual(meters));
 
 it.each([

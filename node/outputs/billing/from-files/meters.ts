@@ -292,6 +292,15 @@ export function folderFlows(
     });
   };
 
+  // A member whose import goes by its name loses that download once it lists a feed-in meter.
+  const hasUnlistedDraw = ({ name }: MemberSection, span: Period) =>
+    matchMeters(meters, name, undefined).some(
+      (meter) =>
+        unused.has(meter) &&
+        !meter.isClaimed &&
+        meter.flows.some(({ channel, series }) => isDrawn(channel) && measureIn(series, span).wh > 0),
+    );
+
   const byMember = billed.map(({ index, entry, span, meters: held, kept, expects }) => {
     const spans = held?.map((dates) => ({
       id: dates.meter,
@@ -309,7 +318,8 @@ export function folderFlows(
     const lacks = (...channels: Channel[]) =>
       flows.every(({ channel, series }) => series && !channels.includes(channel));
     if (expects.export && lacks('export', 'pv')) flows.push(absent('export', span));
-    if (expects.import && lacks('import', 'load')) flows.push(absent('import', span));
+    const expectsImport = expects.import || (held !== null && hasUnlistedDraw(entry, span));
+    if (expectsImport && lacks('import', 'load')) flows.push(absent('import', span));
     return flows;
   });
 
