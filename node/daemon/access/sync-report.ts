@@ -26,7 +26,7 @@ const CHECKPOINT_REMEDY =
 const SKIP_BLOCKS_REMEDY =
   'wait, or, unless this node does the billing, skip the older blocks and their statements: ' +
   'on a node that you trust, run wattmesh chain checkpoint; ' +
-  'stop this node, run wattmesh data resync and start it with --from-checkpoint HEIGHT:HASH; ' +
+  'stop this node, run wattmesh data resync, and start it with --from-checkpoint HEIGHT:HASH; ' +
   'you then trust whoever gave you the checkpoint for the whole chain up to it';
 
 /** A disagreement about the rules looks like one of these. */
