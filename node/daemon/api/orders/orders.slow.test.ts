@@ -23,11 +23,14 @@ function keepSealedOrders({ access }) {
 }
 
 /** Stores the outbox's entries as final, which no block of this chain becomes, and restarts the node. */
-async function restartWhenFinal({ access: { core }, records }, community = {}) {
+async function restartWhenFinal({ access: { core }, records, mined }, community = {}) {
   const store = await openOutboxStore(async () => createMemoryStore(records), core.chain.rules.genesisRoot);
   const entries = core.outbox.list().map((entry) => ({ ...entry, status: 'final', isSettled: true }));
   await store.save({ entries, removed: [], requests: new Map(), sync: true });
-  return startWritingNode(community, records);
+
+  const restarted = await startWritingNode(community, records);
+  for (const block of mined) await restarted.receive(block);
+  return restarted;
 }
 
 it.each([

@@ -121,23 +121,30 @@ export async function startWritingNode(given: TestCommunity = {}, records = new 
   const { chain, mempool } = access.core;
   const sign = (body: TransactionBody): Transaction => signTransaction(rules, body);
 
+  const mined: ReturnType<typeof mineBlock>[] = [];
+
+  async function receive({ block, node }: ReturnType<typeof mineBlock>): Promise<void> {
+    now.wallMs = Math.max(now.wallMs, node.timestampMs);
+    const bytes = encode(BlockAnnouncement, announce(block));
+    await step({ type: 'gossip', topic: 'block', messageId: node.idHex, from: 'miner', bytes });
+    assert(chain.tip().idHex === node.idHex, 'the node follows the mined block');
+  }
+
   /** Mines blocks from the node's mempool, or from `bodies` alone. */
   async function mine(blocks: number, bodies?: TransactionBody[]): Promise<void> {
     for (let i = 0; i < blocks; i++) {
       const parent = chain.tip();
       const candidates = bodies?.map(sign) ?? mempool.list().map(({ transaction }) => transaction);
-      const { block, node } = mineBlock(
+      const next = mineBlock(
         rules,
         { parent, state: tipState(access), author: parent.height % (given.miners ?? MINERS) },
         candidates,
       );
 
-      now.wallMs = Math.max(now.wallMs, node.timestampMs);
-      const bytes = encode(BlockAnnouncement, announce(block));
-      await step({ type: 'gossip', topic: 'block', messageId: node.idHex, from: 'miner', bytes });
-      assert(chain.tip().idHex === node.idHex, 'the node follows the mined block');
+      mined.push(next);
+      await receive(next);
     }
   }
 
-  return { ...callersOf(access), access, records, now, mine, sign, relay, holdOutbox };
+  return { ...callersOf(access), access, records, now, mine, mined, receive, sign, relay, holdOutbox };
 }
