@@ -167,15 +167,15 @@ async function strand(arena: Arena): Promise<AttackResult> {
   const peers: HostilePeer[] = [];
   while (peers.length < count) peers.push(await arena.meet({ answer }));
 
-  let unready: string | null = null;
-  while (branch.length < STRANDING_BLOCKS && unready === null) {
+  let isStranded = false;
+  while (branch.length < STRANDING_BLOCKS && !isStranded) {
     branch.push(await extendNow(arena, branch.at(-1)!));
     const { block } = branch.at(-1)!;
     await peers[branch.length % count]!.send(messageFrame(arena, 'block', encodeBlock(block.signedHeader)));
-    unready = await view.unready();
+    isStranded = await view.isStranded();
   }
 
-  const fault = unready === null ? await finalityFailure(arena, finalHash) : `not ready: ${unready}`;
+  const fault = isStranded ? 'the target called itself stranded' : await finalityFailure(arena, finalHash);
   return {
     sent,
     sinceMs,

@@ -38,6 +38,7 @@ export interface TargetView {
   honestMesh(): Promise<number>;
   /** Why the target is not ready; null if it is. */
   unready(): Promise<string | null>;
+  isStranded(): Promise<boolean>;
   /** Why target and honest nodes do not agree on the blocks below their tips; null: they do. */
   disagreement(): Promise<string | null>;
   /** The longest response time since the previous call, ms. */
@@ -139,6 +140,7 @@ export function createView({ target, honest }: ViewOptions): TargetView {
       const why = checks.filter(({ ok }) => !ok).map(({ name, detail }) => `${name}: ${detail}`);
       return ready ? null : why.join(', ');
     },
+    isStranded: async () => (await call('node_health', {})).sync.cause === 'stranded',
     disagreement: () => disagreement(nodes),
     slowestMs() {
       const value = slowest;
