@@ -44,7 +44,7 @@ export function describeUp(
   const request = JSON.stringify({ jsonrpc: '2.0', id: 1, method: 'chain_getInfo' });
 
   return [
-    `${nodes.length} nodes are up`,
+    nodes.length === 1 ? '1 node is up' : `${nodes.length} nodes are up`,
     ...tableLines(['NODE', 'MEMBER', 'ROLES', 'JSON-RPC', '?P2P'], rows),
     ...(unlisted === 0 ? [] : [`and ${unlisted} more; "wattmesh testnet status" lists all`]),
     '',
