@@ -55,6 +55,17 @@ const RELEASES = [
     },
     order: '59d71280da93ec6ac941eab274ffbb95beb0ff58f10f832935fbab68a3713eb1',
   },
+  {
+    release: '0.13.0',
+    stopped: { realMs: 1_799_561_025_404, chainMs: 1_798_956_274_795 },
+    tip: {
+      height: 40,
+      hash: '000103da660f7317ebf4c5dfc72fd3dc924527b87cb2f7c4a8dc46afe8f2ee4a',
+      stateRoot: '3877cdbb8bdecc1a97264b0bad8730a6121139aa66f977ec28a74d4b16af6011',
+      finalHeight: 14,
+    },
+    order: 'a2e156b077bdbc2711b7fb72730db32526229f7a03fa1937f6865afa428b6ed1',
+  },
 ];
 
 beforeAll(build);
