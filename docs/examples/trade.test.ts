@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import { withTestnet } from 'wattmesh/testnet';
 
 test('two neighbours trade', { timeout: 120_000 }, async () => {
-  await withTestnet({ miners: 1, prosumers: 4, agents: false, singleProcess: true }, async (net) => {
-    const seller = net.node('n02');
-    const buyer = net.node('n03');
+  await withTestnet({ miners: 1, prosumers: 1, agents: false, singleProcess: true }, async (net) => {
+    const seller = net.node('n01');
+    const buyer = net.node('n02');
 
     const order = { step: 0, energyWh: 400 };
     await seller.call('market_submitOrder', { ...order, side: 'sell', limitMicroEurPerKwh: 100_000 });
