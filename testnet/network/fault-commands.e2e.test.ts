@@ -355,7 +355,7 @@ describe('links', () => {
       { delayMs: 7 },
     ]);
 
-    expect(await type('heal --json')).toEqual({ silent: [], remainingBans: [] });
+    expect(await type('heal --json')).toEqual({ silent: [], remainingBans: [], obstacles: [] });
     expect(readLinks()).toEqual(forAll({ rules: [] }));
     expect(readSkews()).toEqual({ ...forAll({ skewMs: 0 }), n05: { skewMs: 1000 } });
 
