@@ -70,6 +70,7 @@ function listAnswers({ height: tip, finalHeight, branch, isMining }: ScriptedNod
     chain_getHeaders: listBlocks,
     lab_getActivity: () => ({ disturbances: [] }),
     lab_getNodes: () => ({ groups: [] }),
+    lab_getStatus: () => ({ sync: { cause: null } }),
     market_getStep: ({ step }: { step: number }) => ({ settled: tip >= 24 + 6 * step }),
     mining_getInfo: () => ({ enabled: isMining }),
     net_bans: () => [],

@@ -70,6 +70,23 @@ it.each([
   expect(parts.clock.run.mock.calls.map(([, mining]) => mining.lastHeight)).toEqual([42, lastHeight]);
 });
 
+it.each(['n04', 'n01'])(
+  'does not wait for a tip to pass between branches if %s is stranded',
+  async (name) => {
+    let realMs = 0;
+    const realTime = vi.spyOn(performance, 'now').mockImplementation(() => (realMs += 1000));
+    onTestFinished(() => realTime.mockRestore());
+
+    net.nodes[name].answers.lab_getStatus = () => ({ sync: { cause: 'stranded' } });
+    parts.clock.runTo.mockImplementationOnce(async () => {
+      net.setAll({ height: 42 });
+      Object.assign(net.nodes.n04, { height: 35, branch: 'b' });
+    });
+
+    expect((await advance(parts, { blocks: 2 })).height).toBe(42);
+  },
+);
+
 it("counts from a named miner's lower tip, and gives it the whole network's hash rate", async () => {
   isolateN03();
   Object.assign(net.nodes.n03, { height: 30, branch: 'b' });
