@@ -136,7 +136,7 @@ it('warns while the broker is down', () =>
     }
   }));
 
-it('checks a paced node every 2 s while its clock moves, and every 20 s while it stands', async () => {
+it('checks a paced node once its clock has moved by 10 s, and every 20 s while it stands', async () => {
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
   const pace = vi.spyOn(chainClock, 'pace').mockReturnValue({ realMs: 0, chainMs: 0, rate: 0, untilMs: 0 });
   const wallMs = vi.spyOn(chainClock, 'wallMs').mockReturnValue(0);
@@ -155,6 +155,8 @@ it('checks a paced node every 2 s while its clock moves, and every 20 s while it
   expect([countChecks(18_000), countChecks(2000)]).toEqual([0, 1]);
 
   // An advance of a few seconds can hold a whole split.
-  wallMs.mockReturnValue(60_000);
+  wallMs.mockReturnValue(9999);
+  expect(countChecks(2000)).toBe(0);
+  wallMs.mockReturnValue(10_000);
   expect([countChecks(2000), countChecks(18_000)]).toEqual([1, 0]);
 });
