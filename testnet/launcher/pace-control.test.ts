@@ -97,6 +97,19 @@ describe('a clock without a limit', () => {
     expect(rates.at(-1)).toBe(500);
   });
 
+  it.each([
+    [10, 32],
+    [400, 8],
+    [3000, 500],
+  ])('with a light node that gets blocks after %i ms, settles at rate %i', (delayMs, expected) => {
+    const play = createRounds();
+    const rates = Array.from({ length: 100 }, (_, i) =>
+      play({ tips: [{ hash: `${i}`, realMs: 0 }], lightTips: [{ hash: `${i}`, realMs: delayMs }] }),
+    );
+
+    expect(rates.at(-1)).toBeCloseTo(expected);
+  });
+
   it.each([0.47, 22])('keeps to a miner that can hash %d times as fast as it must', (capacity) => {
     const play = createRounds();
     const total = { chainMs: 0, realMs: 0 };

@@ -1,5 +1,5 @@
 /** Chooses the rate of a paced clock, so that the real delays which its processes report stay short in chain time. */
-import type { PaceReport } from '../../node/platform/time/launcher-link.ts';
+import type { PaceReport, TipTime } from '../../node/platform/time/launcher-link.ts';
 import { createLru } from '../../node/platform/util/lru.ts';
 
 /** Tolerated delays in chain ms. An agent waits 1,500 ms for a partner, and blocks are at least 2,000 ms apart. */
@@ -45,10 +45,11 @@ export function createPaceControl(
   const firstSeenMs = createLru<string, number>(KEPT_BLOCKS);
   let propagationMs = 0;
   let delays = 0;
+  let lightDelayMs = 0;
   let burstMs = SLOWEST_BURST_MS;
   let rate = 1;
 
-  const recordTip = ({ hash, realMs }: PaceReport['tips'][number]): void => {
+  const recordTip = ({ hash, realMs }: TipTime): void => {
     const firstMs = firstSeenMs.get(hash);
     if (firstMs === undefined) return void firstSeenMs.set(hash, realMs);
 
@@ -59,9 +60,15 @@ export function createPaceControl(
     propagationMs += (delayMs - propagationMs) * Math.max(1 / ++delays, BLOCK_WEIGHT / fullNodes);
   };
 
+  const recordLightTip = ({ hash, realMs }: TipTime): void => {
+    const delayMs = realMs - (firstSeenMs.get(hash) ?? Number.NEGATIVE_INFINITY);
+    if (delayMs < CATCH_UP_MS) lightDelayMs += (Math.max(0, delayMs) - lightDelayMs) * BLOCK_WEIGHT;
+  };
+
   return ({ responseMs, reports, maxRate, hasFaults }) => {
     const tips = reports.flatMap((report) => report.tips).sort((a, b) => a.realMs - b.realMs);
     for (const tip of tips) recordTip(tip);
+    for (const tip of reports.flatMap((report) => report.lightTips ?? [])) recordLightTip(tip);
 
     // A clock that has stood continues at its former rate.
     if (maxRate === 0) return 0;
@@ -71,6 +78,9 @@ export function createPaceControl(
 
     burstMs = Math.min(Math.max(negotiationMs, NEGOTIATION_MEMORY * burstMs), SLOWEST_BURST_MS);
     const byBursts = BUDGET_MS.negotiation / burstMs;
+
+    // A light node that lags trades late. It forks nothing, so it only keeps the clock of a small network from racing.
+    const byLightNodes = Math.max(REACTIVE_RATE, BUDGET_MS.block / lightDelayMs);
 
     // Old readings also arrive after a restart, so they do not slow the clock below real time.
     const meterDelayMs = Math.max(0, ...reports.map((report) => report.meterDelayMs ?? 0));
@@ -82,6 +92,7 @@ export function createPaceControl(
     const allowed = Math.min(
       BUDGET_MS.response / responseMs,
       byBursts,
+      byLightNodes,
       byMeters,
       byMiners,
       Math.max(byMessages, hasFaults ? 1 : 0),
