@@ -54,6 +54,10 @@ it('is stuck, says so everywhere, and rejoins by the command that it prints', as
   const { events } = await net.history();
   expect(events.filter(({ type }) => type === 'stranded').map(({ nodes }) => nodes)).toEqual([[LIGHT]]);
   expect((await net.check()).checks).toContainEqual(
-    expect.objectContaining({ name: 'no node was stranded', status: 'failed', detail: expect.stringContaining(`of ${LIGHT} `) }),
+    expect.objectContaining({
+      name: 'no node was stranded',
+      status: 'failed',
+      detail: expect.stringContaining(`of ${LIGHT} `),
+    }),
   );
 });
