@@ -74,6 +74,7 @@ function listAnswers({ height: tip, finalHeight, branch, isMining }: ScriptedNod
     market_getStep: ({ step }: { step: number }) => ({ settled: tip >= 24 + 6 * step }),
     mining_getInfo: () => ({ enabled: isMining }),
     net_bans: () => [],
+    node_health: () => ({ sync: { state: 'in-sync', cause: null } }),
     prosumer_list: () => ({ items: [] }),
     tx_getOutbox: () => ({ items: [], nextAfter: null, asOf: { height: tip } }),
     tx_getPending: () => ({ items: [] }),

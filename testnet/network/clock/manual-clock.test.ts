@@ -17,7 +17,6 @@ afterEach(() => vi.restoreAllMocks());
 async function catchUpAfter(neededSeconds, manualClock) {
   const net = scriptTestnet();
   markPaced(net.testnet, { singleProcess: false, manualClock });
-  net.nodes.n02.answers.node_health = () => ({ sync: { state: 'in-sync' } });
   if (neededSeconds > 0) net.nodes.n02.height = 30;
 
   let passed = 0;
@@ -39,4 +38,19 @@ it.each([
   [1, false, { lagging: [], passed: 0, steps: null }],
 ])('a node that needs %i s, on a manual clock: %s, ends with %j', async (seconds, manualClock, expected) => {
   expect(await catchUpAfter(seconds, manualClock)).toEqual(expected);
+});
+
+it.each([
+  ['a light node', 'n04', null, 'n02', []],
+  ['a stranded full node', 'n03', 'stranded', 'n02', []],
+  ['a full node that may be ahead', 'n03', null, 'n02', ['n02']],
+  ['the light node that returned', 'n04', null, 'n04', ['n04']],
+])('with %s on another branch', async (_, other, cause, returned, expected) => {
+  const net = scriptTestnet();
+  markPaced(net.testnet, { singleProcess: false, manualClock: true });
+  net.nodes[other].branch = 'b';
+  net.nodes[other].answers.node_health = () => ({ sync: { state: cause ? 'stuck' : 'in-sync', cause } });
+
+  const time = createTimeSource(net.testnet, signal);
+  expect(await catchUp(net.testnet, [returned], { time, signal, spacings: 0 })).toEqual(expected);
 });

@@ -6,6 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { callOf } from '../../../node/daemon/rpc/client-pool.ts';
 import { hasManualClock } from '../../../node/daemon/testnet-support/paced-file.ts';
 import { presetOf } from '../../../node/inputs/community/configured.ts';
+import type { NodeAddress } from '../../../node/outputs/reports/chain/collect.ts';
 import { ignoreSilence, mapNodes } from '../../checks/patient-call.ts';
 import type { Testnet } from '../../launcher/state.ts';
 import { waitUntil } from '../../setup/wait.ts';
@@ -78,29 +79,42 @@ export function createTimeSource(testnet: Testnet, signal: AbortSignal): TimeSou
   };
 }
 
-/** Finds those of the named nodes that are still catching up, or whose side has no common tip. */
-async function findLagging(testnet: Testnet, names: readonly string[]) {
-  const running = listRunning(testnet);
-  const sides = listSides(testnet)
+/** The sides of the named nodes. A light node supplies no blocks, so it is listed only if it is named. */
+function listSyncingSides(testnet: Testnet, names: readonly string[]): NodeAddress[][] {
+  const running = listRunning(testnet).filter(({ name, isLight }) => !isLight || names.includes(name));
+
+  return listSides(testnet)
     .map((side) => running.filter(({ name }) => side.includes(name)))
     .filter((side) => side.length > 1 && side.some(({ isLight }) => !isLight))
     .filter((side) => side.some(({ name }) => names.includes(name)));
+}
 
-  const named = sides.flat().filter(({ name }) => names.includes(name));
-  const [tips, syncs] = await Promise.all([
-    askTips(sides.flat()),
-    mapNodes(named, async (node) => (await callOf(node)('node_health', {}).catch(ignoreSilence))?.sync),
+/** Finds those of the named nodes that are still catching up, or whose side has no common tip. */
+async function findLagging(testnet: Testnet, names: readonly string[]) {
+  const sides = listSyncingSides(testnet, names);
+  const nodes = sides.flat();
+  const [tips, healths] = await Promise.all([
+    askTips(nodes),
+    mapNodes(nodes, (node) => callOf(node)('node_health', {}).catch(ignoreSilence)),
   ]);
-
   const hashes = Object.fromEntries(tips.map(({ name, info }) => [name, info.hash]));
-  const apart = sides.filter((side) => new Set(side.map(({ name }) => hashes[name])).size > 1).flat();
-  const lagging = named.filter((node, i) => apart.includes(node) || syncs[i]?.state !== 'in-sync');
+  const syncs = Object.fromEntries(nodes.map(({ name }, i) => [name, healths[i]?.sync]));
+
+  // A stranded node never takes the others' tip.
+  const hasCommonTip = (side: NodeAddress[]): boolean => {
+    const followers = side.filter(({ name }) => syncs[name]?.cause !== 'stranded');
+    return new Set(followers.map(({ name }) => hashes[name])).size <= 1;
+  };
+  const apart = sides.filter((side) => !hasCommonTip(side)).flat();
+
+  const named = nodes.filter(({ name }) => names.includes(name));
+  const lagging = named.filter((node) => apart.includes(node) || syncs[node.name]?.state !== 'in-sync');
 
   return {
     awaited: lagging.length === 0 ? null : 'the nodes to catch up',
     lagging: lagging.map(({ name }) => name),
-    seen: [hashes, syncs.map((sync) => [sync?.state, sync?.headerHeight])],
-    isConnected: syncs.every((sync) => sync?.cause !== 'no-peers'),
+    seen: [hashes, named.map(({ name }) => [syncs[name]?.state, syncs[name]?.headerHeight])],
+    isConnected: named.every(({ name }) => syncs[name]?.cause !== 'no-peers'),
   };
 }
 
