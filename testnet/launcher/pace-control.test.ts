@@ -100,7 +100,7 @@ describe('a clock without a limit', () => {
   it.each([
     [10, 32],
     [400, 8],
-    [3000, 500],
+    [3000, 8],
   ])('with a light node that gets blocks after %i ms, settles at rate %i', (delayMs, expected) => {
     const play = createRounds();
     const rates = Array.from({ length: 100 }, (_, i) =>
@@ -108,6 +108,16 @@ describe('a clock without a limit', () => {
     );
 
     expect(rates.at(-1)).toBeCloseTo(expected);
+  });
+
+  it('speeds up again once a slow light node is down', () => {
+    const play = createRounds();
+    const rates = Array.from({ length: 100 }, (_, i) => {
+      const lightTips = i < 20 ? [{ hash: `${i}`, realMs: 400 }] : [];
+      return play({ tips: [{ hash: `${i}`, realMs: 0 }], lightTips });
+    });
+
+    expect([rates[19], rates[99]]).toEqual([8, 500]);
   });
 
   it.each([0.47, 22])('keeps to a miner that can hash %d times as fast as it must', (capacity) => {

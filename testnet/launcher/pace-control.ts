@@ -46,12 +46,17 @@ export function createPaceControl(
   let propagationMs = 0;
   let delays = 0;
   let lightDelayMs = 0;
+  let blocksSinceLightTip = 0;
   let burstMs = SLOWEST_BURST_MS;
   let rate = 1;
 
   const recordTip = ({ hash, realMs }: TipTime): void => {
     const firstMs = firstSeenMs.get(hash);
-    if (firstMs === undefined) return void firstSeenMs.set(hash, realMs);
+    if (firstMs === undefined) {
+      // Light nodes that are down or cut off must not hold the clock.
+      if (++blocksSinceLightTip > KEPT_BLOCKS) lightDelayMs = 0;
+      return void firstSeenMs.set(hash, realMs);
+    }
 
     const delayMs = Math.abs(realMs - firstMs);
     if (delayMs >= CATCH_UP_MS) return;
@@ -61,8 +66,12 @@ export function createPaceControl(
   };
 
   const recordLightTip = ({ hash, realMs }: TipTime): void => {
-    const delayMs = realMs - (firstSeenMs.get(hash) ?? Number.NEGATIVE_INFINITY);
-    if (delayMs < CATCH_UP_MS) lightDelayMs += (Math.max(0, delayMs) - lightDelayMs) * BLOCK_WEIGHT;
+    const firstMs = firstSeenMs.get(hash);
+    blocksSinceLightTip = 0;
+    if (firstMs === undefined) return;
+
+    const delayMs = Math.min(Math.max(0, realMs - firstMs), CATCH_UP_MS);
+    lightDelayMs += (delayMs - lightDelayMs) * BLOCK_WEIGHT;
   };
 
   return ({ responseMs, reports, maxRate, hasFaults }) => {
