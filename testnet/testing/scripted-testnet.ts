@@ -63,7 +63,13 @@ function listAnswers({ height: tip, finalHeight, branch, isMining }: ScriptedNod
 
   return {
     node_info: () => ({}),
-    chain_getInfo: () => ({ ...describeBlock(tip), finalHeight, firstHeight: 0, finality: { quorum: 2 } }),
+    chain_getInfo: () => ({
+      ...describeBlock(tip),
+      finalHeight,
+      finalHash: `${branch}${finalHeight}`,
+      firstHeight: 0,
+      finality: { quorum: 2 },
+    }),
     chain_getBlock: ({ height, hash }: { height?: number | 'final'; hash?: string }) =>
       describeBlock(height === 'final' ? finalHeight : (height ?? Number(hash!.slice(1)))),
     chain_getBlocks: listBlocks,

@@ -70,22 +70,24 @@ it.each([
   expect(parts.clock.run.mock.calls.map(([, mining]) => mining.lastHeight)).toEqual([42, lastHeight]);
 });
 
-it.each(['n04', 'n01'])(
-  'does not wait for a tip to pass between branches if %s is stranded',
-  async (name) => {
-    let realMs = 0;
-    const realTime = vi.spyOn(performance, 'now').mockImplementation(() => (realMs += 1000));
-    onTestFinished(() => realTime.mockRestore());
+it.each([
+  ['a light node', 'n04', 35, undefined, 42],
+  ['the miner with the highest tip', 'n01', 50, undefined, 42],
+  ['the named miner', 'n01', 50, ['n01'], 52],
+])('ends on the right branch if %s is stranded', async (_, name, height, by, expected) => {
+  let realMs = 0;
+  const realTime = vi.spyOn(performance, 'now').mockImplementation(() => (realMs += 1000));
+  onTestFinished(() => realTime.mockRestore());
 
-    net.nodes[name].answers.lab_getStatus = () => ({ sync: { cause: 'stranded' } });
-    parts.clock.runTo.mockImplementationOnce(async () => {
-      net.setAll({ height: 42 });
-      Object.assign(net.nodes.n04, { height: 35, branch: 'b' });
-    });
+  Object.assign(net.nodes[name], { height, branch: 'b' });
+  net.nodes[name].answers.lab_getStatus = () => ({ sync: { cause: 'stranded' } });
+  parts.clock.runTo.mockImplementation(async (goal) => {
+    const branch = by ? 'b' : 'a';
+    for (const node of Object.values(net.nodes)) if (node.branch === branch) node.height = goal.height;
+  });
 
-    expect((await advance(parts, { blocks: 2 })).height).toBe(42);
-  },
-);
+  expect((await advance(parts, { blocks: 2, by })).height).toBe(expected);
+});
 
 it("counts from a named miner's lower tip, and gives it the whole network's hash rate", async () => {
   isolateN03();
