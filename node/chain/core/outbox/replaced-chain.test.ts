@@ -56,6 +56,16 @@ it('leaves final writes alone while the same chain is downloaded again', async (
   expect([node.fates, node.sent]).toEqual([[], []]);
 });
 
+it('reopens a final write whose block is downloaded again, but replaced before it is final', async () => {
+  const old = mineWith(order(0));
+  const node = await startNode({ records: await settle([order(0)], old) });
+  await follow(node, old.slice(0, 3));
+  expect(listFates(node)).toEqual([['final', true]]);
+
+  await follow(node, closeGate(mineBranch(1, { author: 1 })));
+  expect(listFates(node)).toEqual([['expired', true]]);
+});
+
 it('reports the final writes that the new chain lacks as dropped', async () => {
   const old = mineWith(order(0), cancellation);
   const records = await settle([order(0), cancellation], old);
