@@ -6,8 +6,8 @@ import { startTestnet } from './index.ts';
 beforeAll(build);
 
 describe.each([true, false])('with singleProcess: %s', (singleProcess) => {
-  async function start() {
-    const net = await startTestnet({ miners: 3, prosumers: 1, warmUpDays: 0, singleProcess });
+  async function start(options = {}) {
+    const net = await startTestnet({ miners: 3, prosumers: 1, warmUpDays: 0, singleProcess, ...options });
     onTestFinished(net.close);
     return net;
   }
@@ -33,7 +33,8 @@ describe.each([true, false])('with singleProcess: %s', (singleProcess) => {
   });
 
   it('reorganises to each chosen depth, and then lets all miners mine that were not stopped', async () => {
-    const net = await start();
+    // An agent that sells in every open step would make the node refuse the bid.
+    const net = await start({ agents: false });
 
     for (const depth of [1, 2, 3, 4, 5]) {
       const { height: forkHeight } = await net.advance({ blocks: 6 });
