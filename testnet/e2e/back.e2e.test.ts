@@ -28,6 +28,16 @@ describe.skipIf(executable === null)('Back on a moving chain', { timeout: 300_00
       return texts;
     }, link);
 
+  /** Follows a link, and saves the last blocks that were shown. One may still arrive while another document loads. */
+  const leaveBlocks = (link: string) =>
+    findBlocks().evaluateAll(([{ parentElement: body }], selector) => {
+      const save = () =>
+        sessionStorage.setItem('left', JSON.stringify([...body.rows].map((row) => row.textContent)));
+      save();
+      addEventListener('pagehide', save);
+      document.querySelector(selector).click();
+    }, link);
+
   beforeAll(async () => {
     await build();
     net = await startTestnet({ miners: 1, prosumers: 1, warmUpDays: 0, realTime: true, seed: 16506 });
@@ -47,11 +57,12 @@ describe.skipIf(executable === null)('Back on a moving chain', { timeout: 300_00
   ])('shows the same blocks after a visit to %s, and follows the tip again on request', async (_, link) => {
     await open('ledger');
     await findBlocks().first().waitFor();
-    const rows = await leave(findBlocks(), link);
+    await leaveBlocks(link);
     await findBlocks().first().waitFor({ state: 'detached' });
     const { height } = await net.advance({ blocks: 2 });
 
     await page.goBack();
+    const rows = JSON.parse(await page.evaluate(() => sessionStorage.getItem('left')));
     await poll(() => findBlocks().allTextContents()).toEqual(rows);
 
     await page.getByRole('button', { name: 'Latest' }).click();
