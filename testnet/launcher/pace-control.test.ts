@@ -110,6 +110,18 @@ describe('a clock without a limit', () => {
     expect(rates.at(-1)).toBeCloseTo(expected);
   });
 
+  it('slows down for a light node that falls many blocks behind at once', () => {
+    const play = createRounds();
+
+    // At rate 32, a block comes every 62.5 ms, so a lag of 3 s spans 48 blocks.
+    const rates = Array.from({ length: 200 }, (_, i) => {
+      const tip = (height) => ({ hash: `${height}`, realMs: 62.5 * i });
+      return play({ tips: [tip(i)], lightTips: i < 48 ? [] : [tip(i - 48)] });
+    });
+
+    expect(rates.at(-1)).toBe(8);
+  });
+
   it('speeds up again once a slow light node is down', () => {
     const play = createRounds();
     const rates = Array.from({ length: 100 }, (_, i) => {

@@ -13,7 +13,10 @@ const CATCH_UP_MS = 3000;
 /** The rate rises by at most this factor per round, and falls at once. */
 const MAX_RISE = 1.6;
 const MIN_RATE = 0.05;
-const KEPT_BLOCKS = 32;
+/** Blocks whose first sighting is remembered. A fast clock makes hundreds while a late one is on its way. */
+const KEPT_BLOCKS = 2048;
+/** Light nodes that report no tip for this many blocks count as down. */
+const SILENT_BLOCKS = 32;
 /**
  * Homes negotiate in a burst at each step. Up to this rate, it is enough to slow down once the burst has begun. A faster
  * clock would outrun its first messages, so it keeps to the delay of earlier bursts.
@@ -54,7 +57,7 @@ export function createPaceControl(
     const firstMs = firstSeenMs.get(hash);
     if (firstMs === undefined) {
       // Light nodes that are down or cut off must not hold the clock.
-      if (++blocksSinceLightTip > KEPT_BLOCKS) lightDelayMs = 0;
+      if (++blocksSinceLightTip > SILENT_BLOCKS) lightDelayMs = 0;
       return void firstSeenMs.set(hash, realMs);
     }
 
