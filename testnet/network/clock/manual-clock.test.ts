@@ -54,3 +54,16 @@ it.each([
   const time = createTimeSource(net.testnet, signal);
   expect(await catchUp(net.testnet, [returned], { time, signal, spacings: 0 })).toEqual(expected);
 });
+
+it.each([
+  ['waits until it has found its light node', ['n02', 'n03'], ['n01']],
+  ['does not wait if it is alone', ['n02', 'n03', 'n04'], []],
+])('for the only full node, %s', async (_, stopped, expected) => {
+  const net = scriptTestnet();
+  markPaced(net.testnet, { singleProcess: false, manualClock: true });
+  for (const name of stopped) net.exit(name);
+  net.nodes.n01.answers.node_health = () => ({ sync: { state: 'syncing', cause: 'no-peers' } });
+
+  const time = createTimeSource(net.testnet, signal);
+  expect(await catchUp(net.testnet, ['n01'], { time, signal, spacings: 0 })).toEqual(expected);
+});

@@ -81,12 +81,13 @@ export function createTimeSource(testnet: Testnet, signal: AbortSignal): TimeSou
 
 /** The sides of the named nodes. A light node supplies no blocks, so it is listed only if it is named. */
 function listSyncingSides(testnet: Testnet, names: readonly string[]): NodeAddress[][] {
-  const running = listRunning(testnet).filter(({ name, isLight }) => !isLight || names.includes(name));
+  const running = listRunning(testnet);
 
   return listSides(testnet)
     .map((side) => running.filter(({ name }) => side.includes(name)))
     .filter((side) => side.length > 1 && side.some(({ isLight }) => !isLight))
-    .filter((side) => side.some(({ name }) => names.includes(name)));
+    .filter((side) => side.some(({ name }) => names.includes(name)))
+    .map((side) => side.filter(({ name, isLight }) => !isLight || names.includes(name)));
 }
 
 /** Finds those of the named nodes that are still catching up, or whose side has no common tip. */
