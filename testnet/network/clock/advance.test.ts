@@ -89,6 +89,31 @@ it.each([
   expect((await advance(parts, { blocks: 2, by })).height).toBe(expected);
 });
 
+/** n01 is stranded and the only node that mines. Each poll takes one block spacing; returns a count of the polls. */
+function leaveStrandedMiner(onPoll = (_) => {}) {
+  net.setAll({ isMining: false });
+  Object.assign(net.nodes.n01, { height: 50, branch: 'b', isMining: true });
+  net.nodes.n01.answers.lab_getStatus = () => ({ sync: { cause: 'stranded' } });
+
+  let polls = 0;
+  parts.clock.nowMs = () => 100_000 + 2000 * polls;
+  parts.clock.runTo.mockImplementation(async () => onPoll(++polls));
+  return () => polls;
+}
+
+it('soon gives up if only a stranded node mines', async () => {
+  const countPolls = leaveStrandedMiner();
+
+  await expect(advance(parts, { blocks: 1 })).rejects.toThrow('only stranded nodes are mining: n01');
+  expect(countPolls()).toBeLessThan(10);
+});
+
+it('waits for the late block of a stranded miner that is named', async () => {
+  leaveStrandedMiner((polls) => (net.nodes.n01.height = polls < 20 ? 50 : 51));
+
+  expect((await advance(parts, { blocks: 1, by: ['n01'] })).height).toBe(51);
+});
+
 it("counts from a named miner's lower tip, and gives it the whole network's hash rate", async () => {
   isolateN03();
   Object.assign(net.nodes.n03, { height: 30, branch: 'b' });
