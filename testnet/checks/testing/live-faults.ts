@@ -148,8 +148,16 @@ export const EDITS: [path: string, from: string, to: string][] = [
   ],
 ];
 
-/** A cut-off home takes an order for the step whose window has just opened. */
-const CUT_OFF_ORDER = `const step = (await net.advance({ steps: 1 })).settledStep + 4;
+/** Finds a `step` whose order window has just opened. After a late block, most of a window may have passed unseen. */
+const FRESH_STEP = `let step, leftMs;
+  do {
+    step = (await net.advance({ steps: 1 })).settledStep + 4;
+    const { deliveryFromMs } = await net.node('n01').call('market_getStep', { step });
+    leftMs = deliveryFromMs - (await net.node('n01').call('chain_getInfo')).timestampMs;
+  } while (leftMs < 12_000);`;
+
+/** A cut-off home takes an order for that step. */
+const CUT_OFF_ORDER = `${FRESH_STEP}
   await net.partition([['n04']]);
   await net.node('n04').call('market_submitOrder', { step, side: 'buy', energyWh: 300, limitMicroEurPerKwh: 200_000 });`;
 const RESTART = "await net.kill('n04'); await net.start('n04');";
@@ -226,7 +234,7 @@ export const LIVE_FAULTS: LiveFault[] = [
     command: 'chaos --miners 1 --prosumers 1 --paced',
     // In a window that is about to close, the cancel would have no fair chance.
     scenario: `const { call } = net.node('n02');
-      const step = (await net.advance({ steps: 1 })).settledStep + 4;
+      ${FRESH_STEP}
       const { id } = await call('market_submitOrder', { step, side: 'buy', energyWh: 300, limitMicroEurPerKwh: 200_000 });
       await call('market_cancelOrder', { id });`,
     fails: ['no transaction was lost', 'every acknowledged transaction'],
