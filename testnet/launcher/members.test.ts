@@ -2,6 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { identifyNetwork } from '../../node/daemon/setup/keys/account-key.ts';
 import { buildGenesis } from '../../node/inputs/community/genesis.ts';
 import { createManifest, portsOf } from '../../node/inputs/community/manifest.ts';
 import { scratchFile } from '../../node/platform/files/testing/scratch.ts';
@@ -50,6 +51,17 @@ it('keeps the genesis when a miner joins and nodes are removed, and reuses no ke
   for (const name of ['n02', 'x01']) await removeNode(findTestnet(dir), name);
   expect(buildGenesis(findTestnet(dir).manifest)).toEqual(buildGenesis(manifest));
   expect(newNodeName(findTestnet(dir).manifest)).toBe('x02');
+});
+
+it("locks the key of a home that joins a copy for that copy's network alone", async () => {
+  const original = await createFolder(21_000);
+  const copy = await copyTestnet(original.dir, scratchFile().dir);
+  for (const testnet of [original, copy]) await addNode(testnet, { hasHome: true });
+
+  const identify = ({ dir }, name) =>
+    identifyNetwork(new Uint8Array(32), join(dir, 'nodes', name, 'copy-id'));
+  expect(identify(copy, 'x01')).not.toEqual(identify(original, 'x01'));
+  expect(identify(original, 'x01')).toEqual(identify(original, 'n01'));
 });
 
 it("keeps Prometheus's targets in step with the nodes, and out of a copy", async () => {

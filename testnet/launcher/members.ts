@@ -1,6 +1,6 @@
 /** Nodes that join a testnet after its genesis, and nodes that leave it. */
 import { randomBytes } from 'node:crypto';
-import { readFileSync, rmSync } from 'node:fs';
+import { copyFileSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { writeNodeFolder } from '../../node/daemon/setup/node-folder.ts';
 import { keepJournal } from '../../node/daemon/testnet-support/actions.ts';
 import { nodeFolder } from '../../node/inputs/community/folder.ts';
@@ -94,8 +94,14 @@ export async function addNode(
     }),
   };
 
-  const genesis = readFileSync(dataFolder(nodeFolder(dir, first.name)).genesis, 'utf8');
+  const firstFolder = dataFolder(nodeFolder(dir, first.name));
+  const genesis = readFileSync(firstFolder.genesis, 'utf8');
   await (hasHome ? writeNewcomerFolder : writeFollowerFolder)(dir, manifest, node, genesis);
+
+  // A home that joins another copy of this testnet gets the same keys, so its lock must name the copy.
+  if (existsSync(firstFolder.copyId)) {
+    copyFileSync(firstFolder.copyId, dataFolder(nodeFolder(dir, name)).copyId);
+  }
 
   const next = { ...manifest, nodes: [...manifest.nodes, node] };
   writeManifest(dir, next);
