@@ -1,7 +1,11 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { buildGenesis } from '../../node/inputs/community/genesis.ts';
 import { createManifest } from '../../node/inputs/community/manifest.ts';
+import { scratchFile } from '../../node/platform/files/testing/scratch.ts';
 import { backdate, reduceHashUnit, scheduleGenesis } from './first-start.ts';
+import { openTestnet } from './up.ts';
 
 const NOW_MS = 10_000_000;
 const MANIFEST = createManifest({ preset: 'demo', seed: '7', timeMs: 0, portBase: 1, miners: 1, members: 2 });
@@ -26,6 +30,21 @@ it.each([
 ])('a paced run of %s steps and at least %s ms begins %i ms ago', (steps, leastMs, agoMs) => {
   expect(backdate(MANIFEST, steps, leastMs).timeMs).toBe(NOW_MS - agoMs);
 });
+
+it.each([undefined, 4])(
+  'two testnets of one millisecond, at speed %s, are different chains',
+  async (speed) => {
+    const create = async () => {
+      const options = { dir: scratchFile().dir, miners: 1, prosumers: 0, fresh: true, speed };
+      const { testnet, ports } = await openTestnet(options);
+      await ports.releaseAll();
+      return readFileSync(join(testnet.dir, 'nodes/n01/genesis.json'), 'utf8');
+    };
+
+    const [first, second] = await Promise.all([create(), create()]);
+    expect(first).not.toBe(second);
+  },
+);
 
 // The demo's hash unit is 22,500, and that of a configuration file 9,000.
 it.each([
